@@ -1,4 +1,7 @@
-/** Ibid's SDK. Applications compile against the exported packages; the module is open so that ibid.peer and ibid.server can use the others at run time. */
+/**
+ * Ibid's SDK. Applications compile against the exported packages; the module is open so that ibid.peer and ibid.server
+ * can use the others at run time.
+ */
 open module ibid.lite {
     requires transitive org.jspecify;
     requires com.fasterxml.jackson.databind;

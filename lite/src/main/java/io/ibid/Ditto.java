@@ -27,14 +27,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * An open database, active until it is closed. Thread-safe.
  *
- * <p>The getters are the asynchronous API of version 5, whose calls return completion stages. The public fields {@link #store} and
- * {@link #sync} offer the same operations as blocking calls. The other fields hold what their getters return.
+ * <p>The getters are the asynchronous API of version 5, whose calls return completion stages. The public fields
+ * {@link #store} and {@link #sync} offer the same operations as blocking calls. The other fields hold what their
+ * getters return.
  */
 public final class Ditto implements DittoResource {
     /** The version of this library. */
     public static final String VERSION = Release.VERSION;
 
-    /** The parent directory of databases that have no persistence directory, or a relative one. On Android, the no-backup directory. */
+    /**
+     * The parent directory of databases that have no persistence directory, or a relative one. On Android, the
+     * no-backup directory.
+     */
     public static final File DEFAULT_ROOT_DIRECTORY =
             Objects.requireNonNullElse(Host.current().rootDirectory(), new File("/"));
 
@@ -167,7 +171,9 @@ public final class Ditto implements DittoResource {
         return smallPeerInfo;
     }
 
-    /** Returns the configuration that this instance was opened with. A private key is replaced by {@code [REDACTED]}. */
+    /**
+     * Returns the configuration that this instance was opened with. A private key is replaced by {@code [REDACTED]}.
+     */
     public DittoConfig getConfig() {
         return config.redacted();
     }
@@ -182,7 +188,9 @@ public final class Ditto implements DittoResource {
         return VERSION;
     }
 
-    /** Returns the name that other peers see for this device. Defaults to the host name, and on Android to the model. */
+    /**
+     * Returns the name that other peers see for this device. Defaults to the host name, and on Android to the model.
+     */
     public String getDeviceName() {
         return deviceName;
     }
@@ -199,14 +207,18 @@ public final class Ditto implements DittoResource {
         deviceName = Device.shortened(name);
     }
 
-    /** Returns a copy of the current transport configuration. Changes to the copy take effect only through {@link #setTransportConfig}. */
+    /**
+     * Returns a copy of the current transport configuration. Changes to the copy take effect only through
+     * {@link #setTransportConfig}.
+     */
     public synchronized DittoTransportConfig getTransportConfig() {
         return transportConfig.copy();
     }
 
     /**
-     * Replaces the whole transport configuration. If sync is active and a part cannot be applied, such as a port that is in use, the
-     * failure is logged and reported to the listeners of {@link #observeTransportConditions}. The other parts still take effect.
+     * Replaces the whole transport configuration. If sync is active and a part cannot be applied, such as a port that
+     * is in use, the failure is logged and reported to the listeners of {@link #observeTransportConditions}. The other
+     * parts still take effect.
      *
      * @param replacement is copied; a new {@link DittoTransportConfig} has every transport disabled
      */
@@ -219,7 +231,10 @@ public final class Ditto implements DittoResource {
         MainThread.runOff(stagedSync::transportConfigChanged);
     }
 
-    /** On Android, retries at once what a missing permission has prevented. Call it after the user has answered a request. Does not block. */
+    /**
+     * On Android, retries at once what a missing permission has prevented. Call it after the user has answered a
+     * request. Does not block.
+     */
     public void refreshPermissions() {
         Host.current().onPermissionsChanged();
     }
@@ -271,9 +286,10 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * Calls the listener with the condition of each transport soon after registration, and again whenever one changes. Calls are made one
-     * at a time, on an SDK thread. {@code Tcp} and {@code WebSocket} report {@code CannotEstablishConnection} while none of their configured
-     * addresses is reached, unless their listener has failed too.
+     * Calls the listener with the condition of each transport soon after registration, and again whenever one changes.
+     * Calls are made one at a time, on an SDK thread. {@code Tcp} and {@code WebSocket} report
+     * {@code CannotEstablishConnection} while none of their configured addresses is reached, unless their listener has
+     * failed too.
      *
      * @return a handle that stops the calls when cancelled
      */
@@ -286,7 +302,8 @@ public final class Ditto implements DittoResource {
     /**
      * Accepts a licence token for compatibility. Ibid never needs one.
      *
-     * @throws DittoException.ActivationException {@code activation/license-token-verification-failed} if the token is blank
+     * @throws DittoException.ActivationException {@code activation/license-token-verification-failed} if the token is
+     *     blank
      */
     public void setOfflineOnlyLicenseToken(String token) throws DittoException {
         Objects.requireNonNull(token, "token");
@@ -330,11 +347,11 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * Closes the database. Rejects new calls, and waits up to 10 s for submitted statements and transactions before it rolls them back.
-     * Then stops sync, closes observers and subscriptions, and unlocks the directory.
+     * Closes the database. Rejects new calls, and waits up to 10 s for submitted statements and transactions before it
+     * rolls them back. Then stops sync, closes observers and subscriptions, and unlocks the directory.
      *
-     * <p>Idempotent: a second call waits for the first. A call from inside a transaction function returns before closing has finished,
-     * because it cannot wait for its own caller.
+     * <p>Idempotent: a second call waits for the first. A call from inside a transaction function returns before
+     * closing has finished, because it cannot wait for its own caller.
      */
     @Override
     public void close() {

@@ -17,8 +17,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * An attachment whose content is on this device. The content is kept until this object is closed, even if no document holds its token any
- * more. Passing an attachment as a statement argument stores its token in the document. Thread-safe.
+ * An attachment whose content is on this device. The content is kept until this object is closed, even if no document
+ * holds its token any more. Passing an attachment as a statement argument stores its token in the document.
+ * Thread-safe.
  */
 public final class DittoAttachment implements Closeable {
     private final HeldContent content;
@@ -52,8 +53,9 @@ public final class DittoAttachment implements Closeable {
     /**
      * All bytes of the content, in memory. Blocks.
      *
-     * @throws DittoException {@code store/attachment-not-found} when this is closed, the file is gone, or the content is longer than an
-     *     array may be; {@code store/corrupt} when the file is damaged; {@code store/backend} when it cannot be read
+     * @throws DittoException {@code store/attachment-not-found} when this is closed, the file is gone, or the content
+     *     is longer than an array may be; {@code store/corrupt} when the file is damaged; {@code store/backend} when it
+     *     cannot be read
      */
     public byte[] getData() throws DittoException {
         if (content.length() > Integer.MAX_VALUE - 8) {
@@ -71,8 +73,8 @@ public final class DittoAttachment implements Closeable {
     }
 
     /**
-     * Returns a stream that reads the content on demand. The caller must close it. The content is kept until then, even if this attachment
-     * is closed.
+     * Returns a stream that reads the content on demand. The caller must close it. The content is kept until then, even
+     * if this attachment is closed.
      *
      * @throws DittoException {@code store/attachment-not-found} when this is closed
      */
@@ -88,9 +90,9 @@ public final class DittoAttachment implements Closeable {
      * Writes the content to a new file. Blocks.
      *
      * @param path a file that does not exist yet, in an existing directory
-     * @throws DittoException {@code io/already-exists} if the file exists, {@code io/not-found} if the directory does not,
-     *     {@code io/permission-denied}, or {@code io/operation-failed}, for instance if the disk is full; in that case no partial file is
-     *     left
+     * @throws DittoException {@code io/already-exists} if the file exists, {@code io/not-found} if the directory does
+     *     not, {@code io/permission-denied}, or {@code io/operation-failed}, for instance if the disk is full; in that
+     *     case no partial file is left
      */
     public void copyToPath(String path) throws DittoException {
         Path file = Path.of(Objects.requireNonNull(path, "path"));

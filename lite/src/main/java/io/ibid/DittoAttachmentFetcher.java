@@ -4,7 +4,10 @@ import io.ibid.peer.runtime.attachment.FetchTask;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** A fetch of an attachment that is in flight. It continues until it has ended or is closed, whether or not anybody keeps this object. Thread-safe. */
+/**
+ * A fetch of an attachment that is in flight. It continues until it has ended or is closed, whether or not anybody
+ * keeps this object. Thread-safe.
+ */
 public final class DittoAttachmentFetcher implements Closeable {
     private final DittoAttachmentToken token;
     private final FetchTask task;
@@ -26,7 +29,10 @@ public final class DittoAttachmentFetcher implements Closeable {
         return task.isClosed();
     }
 
-    /** Ends the fetch. What has come of the content is kept for a while, so that another fetch continues from there. Idempotent. */
+    /**
+     * Ends the fetch. What has come of the content is kept for a while, so that another fetch continues from there.
+     * Idempotent.
+     */
     public void stop() {
         if (!task.isClosed()) {
             task.close();

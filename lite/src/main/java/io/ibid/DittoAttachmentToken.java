@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a document holds in place of an attachment's content: its name, its length and what the application has noted of it. May be given as
- * an argument of a statement. Immutable.
+ * What a document holds in place of an attachment's content: its name, its length and what the application has noted of
+ * it. May be given as an argument of a statement. Immutable.
  */
 public final class DittoAttachmentToken {
     static {
@@ -39,8 +39,8 @@ public final class DittoAttachmentToken {
     }
 
     /**
-     * The token in the form in which documents hold it: {@code id}, 46 or 43 characters, {@code len}, and {@code metadata}, which may
-     * be missing.
+     * The token in the form in which documents hold it: {@code id}, 46 or 43 characters, {@code len}, and
+     * {@code metadata}, which may be missing.
      *
      * @throws DittoException {@code store/attachment-token-invalid} for anything else
      */

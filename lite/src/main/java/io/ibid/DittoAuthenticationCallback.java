@@ -1,6 +1,9 @@
 package io.ibid;
 
-/** What an application does about logins, in the style of version 4; {@link DittoAuthenticator#setExpirationHandler} replaces it. */
+/**
+ * What an application does about logins, in the style of version 4; {@link DittoAuthenticator#setExpirationHandler}
+ * replaces it.
+ */
 public interface DittoAuthenticationCallback {
 
     /** A login is needed before sync can continue. */

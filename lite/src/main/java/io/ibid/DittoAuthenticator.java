@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in to the server of {@link DittoConfig.Connect.Server}. The expiration handler is called to log in while sync is active and no user
- * is logged in, and again halfway through a login's lifetime. Sync with the server starts after the login. Thread-safe.
+ * Logs in to the server of {@link DittoConfig.Connect.Server}. The expiration handler is called to log in while sync is
+ * active and no user is logged in, and again halfway through a login's lifetime. Sync with the server starts after the
+ * login. Thread-safe.
  */
 public final class DittoAuthenticator {
     private static final long LOOK_MS = 500;
@@ -64,11 +65,12 @@ public final class DittoAuthenticator {
     public interface ExpirationHandler {
 
         /**
-         * Called on a thread of the SDK; expected to call {@link DittoAuthenticator#login}. While nobody is logged in it is called again every 5 s.
+         * Called on a thread of the SDK; expected to call {@link DittoAuthenticator#login}. While nobody is logged in
+         * it is called again every 5 s.
          *
          * @param timeUntilExpiration zero when nobody is logged in
-         * @return complete when the login was tried; what it fails with is logged. A handler that has not completed after 20 s, or after
-         *     half of {@code timeUntilExpiration}, is interrupted and called again
+         * @return complete when the login was tried; what it fails with is logged. A handler that has not completed
+         *     after 20 s, or after half of {@code timeUntilExpiration}, is interrupted and called again
          */
         CompletionStage<Void> onExpiration(Ditto ditto, Duration timeUntilExpiration) throws Exception;
     }
@@ -158,11 +160,12 @@ public final class DittoAuthenticator {
      * Logs in. If sync is active, sync with the server starts at once.
      *
      * @param token the credential that identifies the user to the provider
-     * @param provider verifies the token: {@link DittoAuthenticationProvider#custom} names one of the server's providers, and
-     *     {@link DittoAuthenticationProvider#development} stands for {@code ibid serve --dev-token}
-     * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage: {@link LoginResult#exception}
-     *     then holds {@code authentication/failed-to-authenticate}. It holds {@code store/backend} if the storage cannot hide what
-     *     this login may not see, as on a full disk. Nobody is authenticated then, and the login takes effect when the storage recovers
+     * @param provider verifies the token: {@link DittoAuthenticationProvider#custom} names one of the server's
+     *     providers, and {@link DittoAuthenticationProvider#development} stands for {@code ibid serve --dev-token}
+     * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage:
+     *     {@link LoginResult#exception} then holds {@code authentication/failed-to-authenticate}. It holds
+     *     {@code store/backend} if the storage cannot hide what this login may not see, as on a full disk. Nobody is
+     *     authenticated then, and the login takes effect when the storage recovers
      */
     public CompletionStage<LoginResult> login(String token, DittoAuthenticationProvider provider) {
         Objects.requireNonNull(token, "token");
@@ -284,8 +287,8 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * Stops sync and forgets the login. The documents stay on this device. If another user logs in next, those with undelivered changes are
-     * hidden, and are delivered under a login that permits it.
+     * Stops sync and forgets the login. The documents stay on this device. If another user logs in next, those with
+     * undelivered changes are hidden, and are delivered under a login that permits it.
      */
     public void logout() {
         logout(null);
@@ -309,7 +312,10 @@ public final class DittoAuthenticator {
         }
     }
 
-    /** Returns the current authentication status. A login counts once it has taken effect, also one from an earlier process. */
+    /**
+     * Returns the current authentication status. A login counts once it has taken effect, also one from an earlier
+     * process.
+     */
     public DittoAuthenticationStatus getStatus() {
         Login login = database.sync().logins().current(server);
         String user = login == null ? null : database.sync().userInEffect(login.userId());
@@ -317,7 +323,8 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * Calls the listener with the status soon after registration, and within half a second of each change, on an SDK thread.
+     * Calls the listener with the status soon after registration, and within half a second of each change, on an SDK
+     * thread.
      *
      * @return a handle that stops the calls when cancelled
      */

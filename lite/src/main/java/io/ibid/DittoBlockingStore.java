@@ -19,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocking API of the store: {@code ditto.store}. A call runs on the caller's thread and returns when the result is durable and
- * visible. Failures are thrown as {@link DittoException}s.
+ * The blocking API of the store: {@code ditto.store}. A call runs on the caller's thread and returns when the result is
+ * durable and visible. Failures are thrown as {@link DittoException}s.
  */
 public final class DittoBlockingStore {
     /** An unmodifiable view of the active observers. */
@@ -49,7 +49,8 @@ public final class DittoBlockingStore {
      * Runs a statement on the calling thread.
      *
      * @param query DQL, with {@code :name} in place of values
-     * @param arguments the values by parameter name, without the colon, or null for none; see {@link DittoStore#executeRaw(String, Map)}
+     * @param arguments the values by parameter name, without the colon, or null for none; see
+     *     {@link DittoStore#executeRaw(String, Map)}
      * @return the result. The statement's writes are durable, and visible to the next call
      * @throws DittoException for the same failures as the stage of {@link DittoStore#executeRaw(String, Map)}
      */
@@ -178,7 +179,9 @@ public final class DittoBlockingStore {
         return legacy.write(hint, work);
     }
 
-    /** A non-negative 64-bit number that is the same on all peers on which these queries select the same documents now. */
+    /**
+     * A non-negative 64-bit number that is the same on all peers on which these queries select the same documents now.
+     */
     public BigInteger queriesHash(List<DittoPendingCursorOperation> queries) {
         return legacy.queriesHash(queries);
     }

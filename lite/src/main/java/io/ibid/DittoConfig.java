@@ -176,8 +176,9 @@ public final class DittoConfig {
     public sealed interface Connect {
 
         /**
-         * A server. {@link DittoAuthenticator#setExpirationHandler} has to be set before sync is started, and logs in there. Other peers
-         * authenticate with the certificates of their logins. Only with the development provider are peers on this machine accepted without one.
+         * A server. {@link DittoAuthenticator#setExpirationHandler} has to be set before sync is started, and logs in
+         * there. Other peers authenticate with the certificates of their logins. Only with the development provider are
+         * peers on this machine accepted without one.
          *
          * @param url {@code https}, or {@code http} when the server runs on this machine; login and sync both use it
          */
@@ -195,8 +196,8 @@ public final class DittoConfig {
         /**
          * Other small peers only.
          *
-         * @param privateKey shared by all peers: base64 of a P-256 private key as PKCS#8 DER; null means none, and then peers are not
-         *     authenticated and meet on loopback addresses only
+         * @param privateKey shared by all peers: base64 of a P-256 private key as PKCS#8 DER; null means none, and then
+         *     peers are not authenticated and meet on loopback addresses only
          */
         record SmallPeersOnly(@Nullable String privateKey) implements Connect {
 
@@ -266,7 +267,8 @@ public final class DittoConfig {
         /**
          * Starts a configuration.
          *
-         * @param databaseId the id shared by all peers that sync with each other: 1 to 64 letters, digits, {@code _} and {@code -}
+         * @param databaseId the id shared by all peers that sync with each other: 1 to 64 letters, digits, {@code _}
+         *     and {@code -}
          */
         public Builder(String databaseId) {
             this.databaseId = Objects.requireNonNull(databaseId, "databaseId");
@@ -297,8 +299,8 @@ public final class DittoConfig {
         /**
          * Trusts a private CA for {@code https} and {@code wss} URLs, in place of the system's CAs.
          *
-         * @param file one or more PEM certificates, such as the {@code ca.pem} of {@code ibid serve}; read by {@link DittoFactory#create}.
-         *     Null, the default, means the system's CAs
+         * @param file one or more PEM certificates, such as the {@code ca.pem} of {@code ibid serve}; read by
+         *     {@link DittoFactory#create}. Null, the default, means the system's CAs
          */
         public Builder serverCaFile(@Nullable Path file) {
             this.serverCaFile = file;
@@ -314,8 +316,9 @@ public final class DittoConfig {
         }
 
         /**
-         * Encrypts the database's directory. A database that was created with a key needs it at every open, and is lost without it. Keep the key
-         * outside that directory. {@link DittoFactory#changeEncryptionKey} encrypts an existing database, and rotates a key.
+         * Encrypts the database's directory. A database that was created with a key needs it at every open, and is lost
+         * without it. Keep the key outside that directory. {@link DittoFactory#changeEncryptionKey} encrypts an
+         * existing database, and rotates a key.
          *
          * @param key null, the default, means no encryption
          */
@@ -331,10 +334,12 @@ public final class DittoConfig {
         }
 
         /**
-         * Replaces the system parameters that are set when the database is opened. They apply before anything starts, so they also reach the
-         * parameters that {@code ALTER SYSTEM} cannot change. They win over environment variables, and are not stored.
+         * Replaces the system parameters that are set when the database is opened. They apply before anything starts,
+         * so they also reach the parameters that {@code ALTER SYSTEM} cannot change. They win over environment
+         * variables, and are not stored.
          *
-         * @param values plain values by parameter name, in any case. An unknown name or an invalid value fails {@link DittoFactory#create}
+         * @param values plain values by parameter name, in any case. An unknown name or an invalid value fails
+         *     {@link DittoFactory#create}
          */
         public Builder systemParameters(Map<String, ?> values) {
             this.systemParameters = new TreeMap<>(Objects.requireNonNull(values, "systemParameters"));
@@ -350,8 +355,8 @@ public final class DittoConfig {
         /**
          * Sets the directory that holds the data. It is created if absent, and only one process at a time can open it.
          *
-         * @param path a relative path is resolved against {@link Ditto#DEFAULT_ROOT_DIRECTORY}. Null, the default, means
-         *     {@code ditto-<database id>} in that directory
+         * @param path a relative path is resolved against {@link Ditto#DEFAULT_ROOT_DIRECTORY}. Null, the default,
+         *     means {@code ditto-<database id>} in that directory
          */
         public Builder persistenceDirectory(@Nullable String path) {
             this.persistenceDirectory = path;

@@ -17,7 +17,10 @@ public final class DittoConnection {
         this.connectionType = connectionType;
     }
 
-    /** The same for one pair of peers and one type on every peer: the smaller peer key, the larger one and the type, with colons. */
+    /**
+     * The same for one pair of peers and one type on every peer: the smaller peer key, the larger one and the type,
+     * with colons.
+     */
     public String getId() {
         return peer1 + ":" + peer2 + ":" + connectionType.jsonName();
     }

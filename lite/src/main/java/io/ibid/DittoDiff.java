@@ -9,12 +9,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The difference between a result and the previous one. Items are identified by {@code _id}, or by their whole content if they have none.
- * Immutable.
+ * The difference between a result and the previous one. Items are identified by {@code _id}, or by their whole content
+ * if they have none. Immutable.
  *
- * <p>To turn the old list into the new one, first remove the deleted and the moved items. Then, in ascending order, add the inserted and
- * the moved items at their indices in the new list, and replace the updated items. An item whose index shifts only because of other items
- * does not count as moved.
+ * <p>To turn the old list into the new one, first remove the deleted and the moved items. Then, in ascending order, add
+ * the inserted and the moved items at their indices in the new list, and replace the updated items. An item whose index
+ * shifts only because of other items does not count as moved.
  */
 public final class DittoDiff {
     private final Set<Integer> insertions;

@@ -17,7 +17,9 @@ public class DittoDiffer implements AutoCloseable {
     /** Creates a differ with no previous items. */
     public DittoDiffer() {}
 
-    /** Returns the diff between the items of the previous call and these. On the first call, every item is an insertion. */
+    /**
+     * Returns the diff between the items of the previous call and these. On the first call, every item is an insertion.
+     */
     public synchronized DittoDiff diff(List<? extends DittoQueryResultItem> items) {
         List<ResultRow> rows = items.stream().map(DittoQueryResultItem::row).toList();
         return new DittoDiff(differ.difference(rows));

@@ -37,8 +37,8 @@ public final class DittoDiskUsage {
     }
 
     /**
-     * Calls the callback with the directory tree soon after registration, and then at most once a second when the tree changes. Calls are
-     * made one at a time.
+     * Calls the callback with the directory tree soon after registration, and then at most once a second when the tree
+     * changes. Calls are made one at a time.
      */
     public DittoAsyncCancellable observe(DittoDiskUsageCallback callback) {
         Objects.requireNonNull(callback, "callback");
@@ -47,8 +47,8 @@ public final class DittoDiskUsage {
     }
 
     /**
-     * Publishes the directory tree as a reactive stream. A subscriber receives the latest tree when it has requested one and the tree has
-     * changed.
+     * Publishes the directory tree as a reactive stream. A subscriber receives the latest tree when it has requested
+     * one and the tree has changed.
      */
     public Flow.Publisher<DittoDiskUsageItem> observe() {
         return watches.publisher(LOOK_MS, this::getCurrent);

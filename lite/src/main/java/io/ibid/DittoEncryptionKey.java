@@ -14,8 +14,8 @@ public final class DittoEncryptionKey {
     }
 
     /**
-     * Makes a key from 32 random bytes, such as {@link java.security.SecureRandom} gives. A password is not suitable. The array is not kept, so
-     * the caller may clear it.
+     * Makes a key from 32 random bytes, such as {@link java.security.SecureRandom} gives. A password is not suitable.
+     * The array is not kept, so the caller may clear it.
      *
      * @throws DittoException {@code validation/invalid} for another length
      */

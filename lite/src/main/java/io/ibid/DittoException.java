@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that was asked for did not work. The message names the thing; {@link #getCode} is stable and made for programs. Every one is of
- * a nested class, whose {@code getReason()} says the same as the code, for switches over types.
+ * Something that was asked for did not work. The message names the thing; {@link #getCode} is stable and made for
+ * programs. Every one is of a nested class, whose {@code getReason()} says the same as the code, for switches over
+ * types.
  */
 public abstract sealed class DittoException extends DittoError {
     private static final long serialVersionUID = 1L;
@@ -93,7 +94,10 @@ public abstract sealed class DittoException extends DittoError {
                     : new AuthenticationExceptionReason.FailedToAuthenticate();
         }
 
-        /** Whether the server has answered and rejected the login. Otherwise another attempt with the same token may succeed. */
+        /**
+         * Whether the server has answered and rejected the login. Otherwise another attempt with the same token may
+         * succeed.
+         */
         public boolean isRejected() {
             return getCause() instanceof LoginRejectedException;
         }

@@ -31,19 +31,22 @@ public final class DittoFactory {
      * {@link DittoSync#start()}. Blocks while the files are read, usually for tens of milliseconds.
      *
      * @return the database, which stays open until it is closed, even if the application keeps no reference to it
-     * @throws DittoException {@code store/persistence-directory-locked} if another process or instance has the directory open;
-     *     {@code store/format}, {@code store/corrupt} or {@code store/backend}, naming the directory; {@code validation/invalid} for an
-     *     invalid database id, server URL, private key, CA file or system parameter; a {@link DittoException.EncryptionException} if the key does not fit
+     * @throws DittoException {@code store/persistence-directory-locked} if another process or instance has the
+     *     directory open; {@code store/format}, {@code store/corrupt} or {@code store/backend}, naming the directory;
+     *     {@code validation/invalid} for an invalid database id, server URL, private key, CA file or system parameter;
+     *     a {@link DittoException.EncryptionException} if the key does not fit
      */
     public static Ditto create(DittoConfig config) {
         return new Ditto(config);
     }
 
     /**
-     * Encrypts a closed database, or rotates its key. Does nothing if there is no such database, or if it has the new key already, so an app can
-     * call this before every {@link #create}. A crash leaves the database whole, under either the old key or the new one.
+     * Encrypts a closed database, or rotates its key. Does nothing if there is no such database, or if it has the new
+     * key already, so an app can call this before every {@link #create}. A crash leaves the database whole, under
+     * either the old key or the new one.
      *
-     * <p>A rotation rewrites one small file. The first encryption blocks while it copies the database, and needs free space for that copy.
+     * <p>A rotation rewrites one small file. The first encryption blocks while it copies the database, and needs free
+     * space for that copy.
      *
      * @param config has the present key, or none if the database is not encrypted
      * @throws DittoException as {@link #create}
@@ -59,12 +62,15 @@ public final class DittoFactory {
     }
 
     /**
-     * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its attachments, logs, logins
-     * and device key. It needs no encryption key and no free space, and also deletes a database that cannot be opened. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
-     * Does nothing if there is no such database. If a crash interrupts the deletion, the next open or deletion completes it.
+     * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its
+     * attachments, logs, logins and device key. It needs no encryption key and no free space, and also deletes a
+     * database that cannot be opened. Other peers keep their copies. Files of the application in the same directory
+     * stay; an empty directory is removed. Does nothing if there is no such database. If a crash interrupts the
+     * deletion, the next open or deletion completes it.
      *
-     * @throws DittoException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} if the directory holds
-     *     another database or cannot be changed, {@code store/format} if it holds the store of another SDK
+     * @throws DittoException {@code store/persistence-directory-locked} while the database is open,
+     *     {@code store/backend} if the directory holds another database or cannot be changed, {@code store/format} if
+     *     it holds the store of another SDK
      */
     public static void deleteStore(DittoConfig config) {
         Objects.requireNonNull(config, "config");

@@ -16,9 +16,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of this library, one for the process. Lines of level {@link DittoLogLevel#DEBUG} and above are always kept in {@code ditto_logs} of
- * the instance that was opened last: by default 15 files of at most 1 MiB or a day. Lines that pass the minimum level, {@link DittoLogLevel#INFO} at
- * first, also go to the callback, and to the application's SLF4J provider or, when it has none, to logcat or stderr. Thread-safe.
+ * The log of this library, one for the process. Lines of level {@link DittoLogLevel#DEBUG} and above are always kept in
+ * {@code ditto_logs} of the instance that was opened last: by default 15 files of at most 1 MiB or a day. Lines that
+ * pass the minimum level, {@link DittoLogLevel#INFO} at first, also go to the callback, and to the application's SLF4J
+ * provider or, when it has none, to logcat or stderr. Thread-safe.
  */
 public final class DittoLogger {
     private static final LogRouter ROUTER = LogRouter.INSTANCE;
@@ -29,7 +30,9 @@ public final class DittoLogger {
 
     private DittoLogger() {}
 
-    /** An instance is about to be opened; that this class is initialized is what makes its log go where this class says. */
+    /**
+     * An instance is about to be opened; that this class is initialized is what makes its log go where this class says.
+     */
     static void opening() {
         SdkLog.LOG.trace("an instance is being opened");
     }
@@ -86,8 +89,8 @@ public final class DittoLogger {
     /**
      * Writes the log files of the instance that was opened last as gzip of JSON lines, and gives the bytes written.
      *
-     * @throws DittoException.IoException {@code io/already-exists} for a file that exists, {@code io/not-found} when its folder does not,
-     *     {@code io/operation-failed}
+     * @throws DittoException.IoException {@code io/already-exists} for a file that exists, {@code io/not-found} when
+     *     its folder does not, {@code io/operation-failed}
      */
     public static DittoULong exportToFileBlocking(String path) throws DittoException {
         Objects.requireNonNull(path, "path");

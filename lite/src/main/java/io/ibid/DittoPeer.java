@@ -66,7 +66,10 @@ public final class DittoPeer {
         return deviceName;
     }
 
-    /** {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}; null as long as the peer has not told it. */
+    /**
+     * {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}; null as long as the peer has
+     * not told it.
+     */
     public @Nullable String getOs() {
         return os;
     }
@@ -118,7 +121,10 @@ public final class DittoPeer {
         return identityServiceMetadata.toMap();
     }
 
-    /** The {@code identityServiceMetadata} of the peer's login. The server signs it, so it holds over any number of hops. Empty without a login. */
+    /**
+     * The {@code identityServiceMetadata} of the peer's login. The server signs it, so it holds over any number of
+     * hops. Empty without a login.
+     */
     public DittoJsonSerializable.ObjectValue getIdentityServiceMetadataObject() {
         return identityServiceMetadata;
     }

@@ -61,7 +61,8 @@ public final class DittoPresence {
         /**
          * Called on a thread of the SDK for each new connection, from either side.
          *
-         * @return denies when it is null, when this throws, and when it takes longer than 10 s; a denied peer comes again after about a second
+         * @return denies when it is null, when this throws, and when it takes longer than 10 s; a denied peer comes
+         *     again after about a second
          */
         DittoConnectionRequestAuthorization onConnectionRequest(DittoConnectionRequest request) throws Exception;
     }
@@ -78,8 +79,8 @@ public final class DittoPresence {
     }
 
     /**
-     * Calls the listener with the graph soon after registration, and then at most every half second when the graph changes. Calls are made
-     * one at a time, on an SDK thread.
+     * Calls the listener with the graph soon after registration, and then at most every half second when the graph
+     * changes. Calls are made one at a time, on an SDK thread.
      *
      * @return the observer, which stays active until it is closed, even if the application keeps no reference to it
      */
@@ -90,14 +91,16 @@ public final class DittoPresence {
     }
 
     /**
-     * Publishes the graph as a reactive stream. A subscriber receives the latest graph when it has requested one and the graph has changed.
+     * Publishes the graph as a reactive stream. A subscriber receives the latest graph when it has requested one and
+     * the graph has changed.
      */
     public Flow.Publisher<DittoPresenceGraph> observe() {
         return watches.publisher(LOOK_MS, this::getGraph);
     }
 
     /**
-     * Shares metadata with all peers of the mesh, within about a second. It is kept in memory only, so set it after each start.
+     * Shares metadata with all peers of the mesh, within about a second. It is kept in memory only, so set it after
+     * each start.
      *
      * @param object at most 4,096 bytes of JSON; everybody in the mesh can read it
      * @throws DittoException.PresenceException {@code presence/metadata-too-large} beyond 4,096 bytes of JSON

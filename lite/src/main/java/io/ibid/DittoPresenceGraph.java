@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is connected with whom: this peer, and every peer that it can reach, directly or over others. A server is no remote peer, and nobody
- * is reached over one: it shows as {@link DittoPeer#isConnectedToDittoServer}. Immutable.
+ * Who is connected with whom: this peer, and every peer that it can reach, directly or over others. A server is no
+ * remote peer, and nobody is reached over one: it shows as {@link DittoPeer#isConnectedToDittoServer}. Immutable.
  */
 public final class DittoPresenceGraph {
     private final DittoPeer localPeer;

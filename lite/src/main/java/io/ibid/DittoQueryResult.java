@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a statement. It holds only heap memory, so it stays readable on any thread, also after its listener has returned and after
- * the database was closed. Its items decode their content on demand.
+ * The result of a statement. It holds only heap memory, so it stays readable on any thread, also after its listener has
+ * returned and after the database was closed. Its items decode their content on demand.
  *
- * <p>The SDK never closes a result, and the application need not. After {@link #close()} the items are gone; the ids and values that were
- * taken out stay.
+ * <p>The SDK never closes a result, and the application need not. After {@link #close()} the items are gone; the ids
+ * and values that were taken out stay.
  */
 public final class DittoQueryResult implements AutoCloseable {
     private final List<DittoQueryResultItem> items;
@@ -61,7 +61,8 @@ public final class DittoQueryResult implements AutoCloseable {
     }
 
     /**
-     * Returns the rows, in ORDER BY order if the query has one and in unspecified order otherwise. Empty for a mutation without RETURNING.
+     * Returns the rows, in ORDER BY order if the query has one and in unspecified order otherwise. Empty for a mutation
+     * without RETURNING.
      *
      * @throws DittoClosedException after {@link #close()}
      */
@@ -78,8 +79,9 @@ public final class DittoQueryResult implements AutoCloseable {
     }
 
     /**
-     * Returns the commit id of a mutation, or the latest commit id if the mutation changed nothing. Pass it to {@link DittoSync#whenSynced}
-     * to learn when another peer has the commit. Ids increase with each commit of this device, with gaps.
+     * Returns the commit id of a mutation, or the latest commit id if the mutation changed nothing. Pass it to
+     * {@link DittoSync#whenSynced} to learn when another peer has the commit. Ids increase with each commit of this
+     * device, with gaps.
      *
      * @return null for a SELECT, and inside a transaction until it has committed
      */
@@ -95,7 +97,8 @@ public final class DittoQueryResult implements AutoCloseable {
     /**
      * The {@code _id} of each document that was inserted, updated, deleted or evicted; also after {@link #close()}.
      *
-     * @return a {@code String}, {@code Long}, {@code Boolean}, {@code List} or {@code Map} for each; empty when nothing was changed
+     * @return a {@code String}, {@code Long}, {@code Boolean}, {@code List} or {@code Map} for each; empty when nothing
+     *     was changed
      */
     public List<Object> mutatedDocumentIds() {
         List<Object> ids = new ArrayList<>(mutatedIds.size());

@@ -17,10 +17,11 @@ public final class DittoQueryResultItem implements Closeable {
     }
 
     /**
-     * Returns the content, which is decoded on the first call and cached. The returned value stays valid after the item is closed.
+     * Returns the content, which is decoded on the first call and cached. The returned value stays valid after the item
+     * is closed.
      *
-     * @return as a {@code Dictionary}, its {@code get(name)} returns a value with accessors such as {@code asString()}; assigned to a
-     *     {@code Map<String, Object>}, it returns plain objects
+     * @return as a {@code Dictionary}, its {@code get(name)} returns a value with accessors such as {@code asString()};
+     *     assigned to a {@code Map<String, Object>}, it returns plain objects
      * @throws DittoClosedException if this item or its result is closed
      */
     public DittoCborSerializable.Dictionary getValue() {

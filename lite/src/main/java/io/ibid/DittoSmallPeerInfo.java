@@ -16,9 +16,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this peer tells servers about itself: one document in the collection {@code __small_peer_info} there, with the peer key as its id,
- * the device's name, version, disk usage, subscriptions and these metadata. It is written while there is a link to a server, when something
- * of it was changed and every {@code small_peer_info_publish_interval_secs}. Thread-safe.
+ * What this peer tells servers about itself: one document in the collection {@code __small_peer_info} there, with the
+ * peer key as its id, the device's name, version, disk usage, subscriptions and these metadata. It is written while
+ * there is a link to a server, when something of it was changed and every
+ * {@code small_peer_info_publish_interval_secs}. Thread-safe.
  */
 public final class DittoSmallPeerInfo {
 

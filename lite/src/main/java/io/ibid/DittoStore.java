@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asynchronous API of the local store. Statements run in the order in which they were submitted. Their stages complete on SDK threads
- * once the result is durable and visible, or fail with a {@link DittoException}. No call waits for other peers; register an observer to see
- * changes that arrive later.
+ * The asynchronous API of the local store. Statements run in the order in which they were submitted. Their stages
+ * complete on SDK threads once the result is durable and visible, or fail with a {@link DittoException}. No call waits
+ * for other peers; register an observer to see changes that arrive later.
  */
 public final class DittoStore implements DittoQueryExecuting {
     private final StoreObservers observers;
@@ -46,7 +46,10 @@ public final class DittoStore implements DittoQueryExecuting {
         return execute(query, (Map<String, ?>) arguments);
     }
 
-    /** {@link #executeRaw(String, Map)} for those who need no result; complete when what it wrote is durable and visible. */
+    /**
+     * {@link #executeRaw(String, Map)} for those who need no result; complete when what it wrote is durable and
+     * visible.
+     */
     @SuppressWarnings("NullAway") // Void has no other value
     public CompletionStage<Void> execute(String query, @Nullable Map<String, ?> arguments) {
         return statements.submit(query, arguments, result -> null);
@@ -55,8 +58,8 @@ public final class DittoStore implements DittoQueryExecuting {
     /**
      * Runs a statement and drops its result.
      *
-     * @param arguments a record or bean, whose properties are the values by their names; what has none fails with {@code query/arguments-invalid}.
-     *     Null means no arguments
+     * @param arguments a record or bean, whose properties are the values by their names; what has none fails with
+     *     {@code query/arguments-invalid}. Null means no arguments
      */
     // Kotlin prefers the overload with a nullable Map only if this parameter is nullable too.
     public CompletionStage<Void> execute(String query, @Nullable Object arguments) {
@@ -79,8 +82,8 @@ public final class DittoStore implements DittoQueryExecuting {
      *
      * @param arguments as for {@link #executeRaw(String, Map)}
      * @param handler called once, on an SDK thread; it may keep the result and its items
-     * @return a stage of the handler's return value. It fails as for {@link #executeRaw(String, Map)}, or with the exception that the
-     *     handler throws
+     * @return a stage of the handler's return value. It fails as for {@link #executeRaw(String, Map)}, or with the
+     *     exception that the handler throws
      */
     public <R> CompletionStage<R> execute(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
@@ -101,12 +104,12 @@ public final class DittoStore implements DittoQueryExecuting {
      * Runs a statement. Cancelling the stage's future stops a SELECT, and no other statement.
      *
      * @param query DQL, with {@code :name} in place of values
-     * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null, a string, a number,
-     *     a boolean, a {@code byte[]}, a list, a map with string keys, an attachment, an attachment token or a value of
-     *     {@link DittoCborSerializable}
-     * @return a stage of the result. It fails with a {@link DittoException.StoreException}: {@code query/invalid} with line and column,
-     *     {@code query/parameter} for a missing argument, {@code query/arguments-invalid} for an argument that cannot be converted to a
-     *     value, or {@code store/closed}
+     * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null,
+     *     a string, a number, a boolean, a {@code byte[]}, a list, a map with string keys, an attachment, an attachment
+     *     token or a value of {@link DittoCborSerializable}
+     * @return a stage of the result. It fails with a {@link DittoException.StoreException}: {@code query/invalid} with
+     *     line and column, {@code query/parameter} for a missing argument, {@code query/arguments-invalid} for an
+     *     argument that cannot be converted to a value, or {@code store/closed}
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
         return statements.submit(query, arguments, result -> result);
@@ -133,16 +136,17 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs statements atomically. Read-write transactions run one at a time, in the order in which they were submitted. Read-only
-     * transactions run concurrently with them, on the latest state. The stage completes once the commit is durable and visible.
+     * Runs statements atomically. Read-write transactions run one at a time, in the order in which they were submitted.
+     * Read-only transactions run concurrently with them, on the latest state. The stage completes once the commit is
+     * durable and visible.
      *
      * @param hint identifies the transaction in the log if it is slow; if null, the log uses a number
      * @param isReadOnly whether to reject mutations, with {@code store/transaction-read-only}
      * @param function executes the statements and decides whether to {@link DittoTransaction.Result#commit commit}
-     * @return a stage of the function's decision. If it fails, nothing has changed. It fails with the exception of the function or of its
-     *     stage; with {@code store/transaction-timeout} if a read-write transaction executes nothing for
-     *     {@code transaction_idle_timeout_seconds}; and with {@code query/execution} for a read-write transaction nested in another, or for
-     *     a mutation submitted to the store instead of the transaction
+     * @return a stage of the function's decision. If it fails, nothing has changed. It fails with the exception of the
+     *     function or of its stage; with {@code store/transaction-timeout} if a read-write transaction executes nothing
+     *     for {@code transaction_idle_timeout_seconds}; and with {@code query/execution} for a read-write transaction
+     *     nested in another, or for a mutation submitted to the store instead of the transaction
      */
     public <T> CompletionStage<DittoTransaction.Result<T>> transaction(
             @Nullable String hint, boolean isReadOnly, DittoTransactionFunction<T> function) {
@@ -150,9 +154,9 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Returns the values that concurrent writes of several peers have left in one field, starting with the value that SELECT shows. There
-     * is one value if there is no conflict, and none if the document or the field does not exist. A write to the field resolves the
-     * conflict.
+     * Returns the values that concurrent writes of several peers have left in one field, starting with the value that
+     * SELECT shows. There is one value if there is no conflict, and none if the document or the field does not exist. A
+     * write to the field resolves the conflict.
      *
      * @param documentId the {@code _id}: a string, an integer, a boolean, a list or a map
      * @param path the field names from the root of the document to the field
@@ -177,9 +181,10 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Calls the listener with the current result soon after registration, and with the latest result after each local or remote commit that
-     * changes it. Calls are made one at a time, never on the caller's thread. A slow listener skips intermediate results. An exception from
-     * the listener is logged and passed to the default uncaught exception handler, and delivery continues.
+     * Calls the listener with the current result soon after registration, and with the latest result after each local
+     * or remote commit that changes it. Calls are made one at a time, never on the caller's thread. A slow listener
+     * skips intermediate results. An exception from the listener is logged and passed to the default uncaught exception
+     * handler, and delivery continues.
      *
      * @param query a SELECT; without ORDER BY the order of the items is unspecified
      * @param arguments as for {@link #executeRaw(String, Map)}
@@ -205,8 +210,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #registerObserver(String, Map, DittoChangeListener)} with backpressure: after each call, no further result is delivered until
-     * the listener signals for it, on any thread.
+     * {@link #registerObserver(String, Map, DittoChangeListener)} with backpressure: after each call, no further result
+     * is delivered until the listener signals for it, on any thread.
      */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithNextSignal listener)
@@ -215,10 +220,11 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)} with a handler for failures of the query.
+     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)} with a handler for failures of the
+     * query.
      *
-     * @param onFailure replaces the log and the default uncaught exception handler, for example when a result exceeds the memory limit. It
-     *     must not throw. The query runs again after the next change
+     * @param onFailure replaces the log and the default uncaught exception handler, for example when a result exceeds
+     *     the memory limit. It must not throw. The query runs again after the next change
      */
     public DittoStoreObserver registerObserver(
             String query,
@@ -241,7 +247,10 @@ public final class DittoStore implements DittoQueryExecuting {
         return observers.addWithDiff(query, arguments, listener);
     }
 
-    /** {@link #registerObserver(String, Map, DittoChangeListener)}, with the diff between each result and the previously delivered one. */
+    /**
+     * {@link #registerObserver(String, Map, DittoChangeListener)}, with the diff between each result and the previously
+     * delivered one.
+     */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithDiff listener)
             throws DittoException {
@@ -262,8 +271,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)}, with the diff between each result and the previously
-     * delivered one.
+     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)}, with the diff between each result and
+     * the previously delivered one.
      */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithDiffAndNextSignal listener)
@@ -283,8 +292,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Publishes the transformed results of a query as a reactive stream. Each subscriber has its own observer, and receives the latest
-     * result when it requests one. A query that cannot be observed fails the stream.
+     * Publishes the transformed results of a query as a reactive stream. Each subscriber has its own observer, and
+     * receives the latest result when it requests one. A query that cannot be observed fails the stream.
      *
      * @param transform must not return null
      */
@@ -304,12 +313,13 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Creates an attachment from a stream, and closes the stream. When the stage completes, the content is on disk. It is kept while the
-     * attachment is open or a document holds its token.
+     * Creates an attachment from a stream, and closes the stream. When the stage completes, the content is on disk. It
+     * is kept while the attachment is open or a document holds its token.
      *
      * @param metadata strings by name, which become part of the token; null for none
-     * @return a stage of the attachment, which the caller must close. It fails with {@code store/failed-to-create-attachment} if the stream
-     *     or the disk fails, and with {@code validation/type-mismatch} if a metadata value is not a string
+     * @return a stage of the attachment, which the caller must close. It fails with
+     *     {@code store/failed-to-create-attachment} if the stream or the disk fails, and with
+     *     {@code validation/type-mismatch} if a metadata value is not a string
      */
     public CompletionStage<DittoAttachment> newAttachment(InputStream content, @Nullable Map<String, ?> metadata) {
         Objects.requireNonNull(content, "content");
@@ -329,7 +339,8 @@ public final class DittoStore implements DittoQueryExecuting {
     /**
      * {@link #newAttachment(InputStream, Map)} from a file, which is copied and left unchanged.
      *
-     * @return a stage that can also fail with {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied}
+     * @return a stage that can also fail with {@code store/attachment-file-not-found} or
+     *     {@code store/attachment-file-permission-denied}
      */
     public CompletionStage<DittoAttachment> newAttachment(String path, @Nullable Map<String, ?> metadata) {
         Objects.requireNonNull(path, "path");
@@ -368,13 +379,14 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Fetches the content of an attachment from any peer that has it. There is no timeout: the fetch keeps waiting while sync is stopped or
-     * no peer has the content. Content that is already on this device is returned at once.
+     * Fetches the content of an attachment from any peer that has it. There is no timeout: the fetch keeps waiting
+     * while sync is stopped or no peer has the content. Content that is already on this device is returned at once.
      *
      * @param progress receives progress reports; may be null
-     * @return a stage of either the attachment, which the caller must close, or the report that no document holds the token any more.
-     *     Cancelling the stage's future cancels the fetch. The stage fails with {@code store/attachment-token-invalid}, with
-     *     {@code store/failed-to-fetch-attachment} if its fetcher was closed, or with {@code store/closed}
+     * @return a stage of either the attachment, which the caller must close, or the report that no document holds the
+     *     token any more. Cancelling the stage's future cancels the fetch. The stage fails with
+     *     {@code store/attachment-token-invalid}, with {@code store/failed-to-fetch-attachment} if its fetcher was
+     *     closed, or with {@code store/closed}
      */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(
             DittoAttachmentToken token, @Nullable DittoAttachmentFetchProgressHandler progress) {
@@ -387,7 +399,10 @@ public final class DittoStore implements DittoQueryExecuting {
         return fetchAttachment(token, null);
     }
 
-    /** {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)} of a token as a document holds it: {@code id}, {@code len}, {@code metadata}. */
+    /**
+     * {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)} of a token as a document
+     * holds it: {@code id}, {@code len}, {@code metadata}.
+     */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(
             Map<String, ?> token, @Nullable DittoAttachmentFetchProgressHandler progress) {
         return attachments.fetch(token, progress);

@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls sync with other peers. A peer receives the documents that its own subscriptions select, and sends those that the other peers'
- * subscriptions select. Nothing is transferred before {@link #start()}. Thread-safe.
+ * Controls sync with other peers. A peer receives the documents that its own subscriptions select, and sends those that
+ * the other peers' subscriptions select. Nothing is transferred before {@link #start()}. Thread-safe.
  */
 public final class DittoSync {
     private final OpenDatabase database;
@@ -56,12 +56,13 @@ public final class DittoSync {
     }
 
     /**
-     * Starts listening and connecting according to the transport configuration, after the statements that were already submitted. Does
-     * nothing if sync is active. If this method throws, no listener or connection is left open.
+     * Starts listening and connecting according to the transport configuration, after the statements that were already
+     * submitted. Does nothing if sync is active. If this method throws, no listener or connection is left open.
      *
-     * @throws DittoException {@code transport/listen-failed} if a configured port cannot be bound; {@code transport/identity-required} for
-     *     a listener on a non-loopback address without a shared key or a server; {@code authentication/expiration-handler-missing} if the instance
-     *     connects to a server and has no way to log in; {@code sdk/unsupported} for HTTP without the server library
+     * @throws DittoException {@code transport/listen-failed} if a configured port cannot be bound;
+     *     {@code transport/identity-required} for a listener on a non-loopback address without a shared key or a
+     *     server; {@code authentication/expiration-handler-missing} if the instance connects to a server and has no way
+     *     to log in; {@code sdk/unsupported} for HTTP without the server library
      */
     public void start() throws DittoException {
         MainThread.runOff(this::startHere);
@@ -87,10 +88,11 @@ public final class DittoSync {
     }
 
     /**
-     * Adds a transport of the application's own. It is used while sync is active, beside those of the transport configuration, until the
-     * returned handle is cancelled.
+     * Adds a transport of the application's own. It is used while sync is active, beside those of the transport
+     * configuration, until the returned handle is cancelled.
      *
-     * @param name up to 64 letters, digits, dots, hyphens and underscores; logs and system collections show the address {@code stream:NAME}
+     * @param name up to 64 letters, digits, dots, hyphens and underscores; logs and system collections show the address
+     *     {@code stream:NAME}
      * @throws DittoException {@code transport/identity-required} if the instance has neither a shared key nor a server;
      *     {@code validation/invalid} if the name is malformed or taken; {@code store/closed}
      */
@@ -110,8 +112,9 @@ public final class DittoSync {
     }
 
     /**
-     * Gives this instance its own Bluetooth driver, such as a simulated one. It is used while sync is active, {@code bluetoothLe} is enabled,
-     * and the instance has a shared key or a login. A radio that is open is replaced at once.
+     * Gives this instance its own Bluetooth driver, such as a simulated one. It is used while sync is active,
+     * {@code bluetoothLe} is enabled, and the instance has a shared key or a login. A radio that is open is replaced at
+     * once.
      *
      * @param driver null returns to the platform's driver
      * @throws DittoException {@code store/closed}
@@ -132,7 +135,10 @@ public final class DittoSync {
         }
     }
 
-    /** Closes all connections and stops listening. Subscriptions stay registered, and the store keeps working. Idempotent. */
+    /**
+     * Closes all connections and stops listening. Subscriptions stay registered, and the store keeps working.
+     * Idempotent.
+     */
     public void stop() {
         if (auth != null) {
             auth.stopped();
@@ -147,8 +153,9 @@ public final class DittoSync {
     }
 
     /**
-     * Completes when a remote peer has durably stored all changes that it is allowed to receive, up to the given local commit. There is no
-     * timeout, and the stage keeps waiting without a connection; use {@code orTimeout} on its future to limit the wait.
+     * Completes when a remote peer has durably stored all changes that it is allowed to receive, up to the given local
+     * commit. There is no timeout, and the stage keeps waiting without a connection; use {@code orTimeout} on its
+     * future to limit the wait.
      *
      * @param commitId from {@link DittoQueryResult#getCommitId}
      * @param peerKey from {@link DittoPeer#getPeerKey}
@@ -159,7 +166,10 @@ public final class DittoSync {
         return arrivals.when(commitId, peerKey);
     }
 
-    /** {@link #whenSynced} for any server: completes when a server has the commit, and the contents of the attachments that it added. */
+    /**
+     * {@link #whenSynced} for any server: completes when a server has the commit, and the contents of the attachments
+     * that it added.
+     */
     public CompletionStage<Void> whenSyncedToServer(long commitId) {
         return arrivals.when(commitId, null);
     }
@@ -176,16 +186,17 @@ public final class DittoSync {
     }
 
     /**
-     * Subscribes to the documents that {@code SELECT * FROM collection [WHERE condition]} selects, from all peers. Closing the subscription
-     * keeps the documents already received.
+     * Subscribes to the documents that {@code SELECT * FROM collection [WHERE condition]} selects, from all peers.
+     * Closing the subscription keeps the documents already received.
      *
-     * @param query DQL, with {@code :name} in place of values. A query may be registered several times; each subscription is closed
-     *     separately
+     * @param query DQL, with {@code :name} in place of values. A query may be registered several times; each
+     *     subscription is closed separately
      * @param arguments the values by parameter name, as for {@link DittoStore#executeRaw(String, Map)}; null for none
-     * @return the subscription, which stays active until it is closed, even if sync is stopped or the application keeps no reference to it
-     * @throws DittoException {@code query/unsupported} for any other form of query, or beyond the subscription limits (4,094 distinct
-     *     subscriptions, 1,000,000 bytes each, 4 MiB in total); {@code query/invalid}, {@code query/parameter} or
-     *     {@code query/arguments-invalid} as for a statement; {@code store/closed}
+     * @return the subscription, which stays active until it is closed, even if sync is stopped or the application keeps
+     *     no reference to it
+     * @throws DittoException {@code query/unsupported} for any other form of query, or beyond the subscription limits
+     *     (4,094 distinct subscriptions, 1,000,000 bytes each, 4 MiB in total); {@code query/invalid},
+     *     {@code query/parameter} or {@code query/arguments-invalid} as for a statement; {@code store/closed}
      */
     public DittoSyncSubscription registerSubscription(String query, @Nullable Map<String, ?> arguments)
             throws DittoException {

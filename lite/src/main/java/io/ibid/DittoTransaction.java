@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the statements of a transaction function. They run one at a time, in call order, and see each other's writes. The writes are
- * invisible outside the transaction until it commits. A failed statement changes nothing, and the function may continue the transaction.
+ * Executes the statements of a transaction function. They run one at a time, in call order, and see each other's
+ * writes. The writes are invisible outside the transaction until it commits. A failed statement changes nothing, and
+ * the function may continue the transaction.
  */
 public final class DittoTransaction implements DittoQueryExecuting {
     private final DittoTransactionInfo info;
@@ -73,7 +74,8 @@ public final class DittoTransaction implements DittoQueryExecuting {
      * Runs a statement. The commit id of its result is null until the transaction has committed.
      *
      * <p>The stage fails with {@code store/transaction-read-only} for a mutation in a read-only transaction, with
-     * {@code store/transaction-timeout} if the transaction was idle for too long, and with {@code query/execution} if it has ended.
+     * {@code store/transaction-timeout} if the transaction was idle for too long, and with {@code query/execution} if
+     * it has ended.
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
         return turn.execute(query, arguments, result -> result);

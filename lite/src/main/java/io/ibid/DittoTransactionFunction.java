@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 public interface DittoTransactionFunction<T> {
 
     /**
-     * Executes statements in the transaction, and decides whether to commit. An exception or a failed stage rolls the transaction back.
+     * Executes statements in the transaction, and decides whether to commit. An exception or a failed stage rolls the
+     * transaction back.
      *
      * @return a stage of {@link DittoTransaction.Result#commit} or {@link DittoTransaction.Result#rollback}
      */

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of the query-builder API that {@link DittoBlockingStore} offers. {@code LegacyStore} names the blocking store in its released
- * constructor, so the blocking store depends on this interface to avoid a cycle.
+ * The calls of the query-builder API that {@link DittoBlockingStore} offers. {@code LegacyStore} names the blocking
+ * store in its released constructor, so the blocking store depends on this interface to avoid a cycle.
  */
 interface LegacyQueries {
     DittoCollection collection(String name);

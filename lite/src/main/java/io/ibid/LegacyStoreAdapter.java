@@ -10,7 +10,10 @@ import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link LegacyQueries} for {@link LegacyStore}, whose released declaration cannot gain an interface of this package. */
+/**
+ * Implements {@link LegacyQueries} for {@link LegacyStore}, whose released declaration cannot gain an interface of this
+ * package.
+ */
 record LegacyStoreAdapter(LegacyStore store) implements LegacyQueries {
     @Override
     public DittoCollection collection(String name) {

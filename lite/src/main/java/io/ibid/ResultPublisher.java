@@ -7,8 +7,9 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a query as a reactive stream, each as what a function makes of it. Every subscriber has an observer of its own, from its
- * first request on, and is given the newest result whenever it has asked for one more. The stream ends when the database is closed.
+ * The results of a query as a reactive stream, each as what a function makes of it. Every subscriber has an observer of
+ * its own, from its first request on, and is given the newest result whenever it has asked for one more. The stream
+ * ends when the database is closed.
  */
 @AboveApi26("Only an app that asks for a Flow.Publisher loads it")
 final class ResultPublisher<R> implements Flow.Publisher<R> {
@@ -45,7 +46,10 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
         subscriber.onSubscribe(subscription);
     }
 
-    /** One subscriber's. Signals are serial because deliveries are; the lock guards the fields and is not held in a signal. */
+    /**
+     * One subscriber's. Signals are serial because deliveries are; the lock guards the fields and is not held in a
+     * signal.
+     */
     final class Subscription implements Flow.Subscription, StoreObservers.ResultStream {
         private final Flow.Subscriber<? super R> subscriber;
         private long wanted;

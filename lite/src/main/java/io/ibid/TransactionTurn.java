@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running transaction. The thread that holds the write lock runs its statements, one after the other as they come; the application's
- * function, and what hangs on the stages of its statements, run on other threads, which are marked, so that whoever calls the store there is told
- * instead of waiting for itself.
+ * One running transaction. The thread that holds the write lock runs its statements, one after the other as they come;
+ * the application's function, and what hangs on the stages of its statements, run on other threads, which are marked,
+ * so that whoever calls the store there is told instead of waiting for itself.
  */
 final class TransactionTurn {
     private static final long LOOK_MS = 1_000;

@@ -54,14 +54,18 @@ final class TransportSettings {
         return new HttpOptions.TlsFiles(Path.of(certificate), Path.of(key));
     }
 
-    /** The retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the default interval. */
+    /**
+     * The retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the default
+     * interval.
+     */
     static long retryIntervalMs(DittoTransportConfig config) {
         int configured = config.getConnect().getRetryIntervalMs();
         return configured == RETRY_MS ? 0 : Math.max(1, configured);
     }
 
     /**
-     * Radios are on by default, so a missing driver is mentioned once, and only if the peer has no other way to meet others.
+     * Radios are on by default, so a missing driver is mentioned once, and only if the peer has no other way to meet
+     * others.
      *
      * @param server the URL that the instance was made for; null: none
      */

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles every Java block of the manual, and runs those that need only a database. {@code GuideTest} runs the whole programs. */
+/**
+ * Compiles every Java block of the manual, and runs those that need only a database. {@code GuideTest} runs the whole
+ * programs.
+ */
 @Tag("slow")
 class ManualCodeTest {
     private static final Path DOCS = Path.of("..", "docs");

@@ -6,11 +6,16 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Later events, for tests of something that must not happen: once the marker is there, the earlier event would have come too. */
+/**
+ * Later events, for tests of something that must not happen: once the marker is there, the earlier event would have
+ * come too.
+ */
 public final class Markers {
     private Markers() {}
 
-    /** Waits for the first call of a new observer, which is queued behind the calls that earlier commits have caused. */
+    /**
+     * Waits for the first call of a new observer, which is queued behind the calls that earlier commits have caused.
+     */
     public static void awaitObserver(Ditto ditto, String query) throws DittoException {
         AtomicBoolean called = new AtomicBoolean();
         try (DittoStoreObserver marker = ditto.getStore().registerObserver(query, result -> called.set(true))) {

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * What was public when {@code public-api.txt} was last written still is, member by member: callers do not break unseen. After a change
- * that is meant, and to protect what is new, run this test with {@code -Dibid.api.write=FILE} and look at the difference. The
- * file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions pass, removals and changes fail.
+ * What was public when {@code public-api.txt} was last written still is, member by member: callers do not break unseen.
+ * After a change that is meant, and to protect what is new, run this test with {@code -Dibid.api.write=FILE} and look
+ * at the difference. The file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions
+ * pass, removals and changes fail.
  */
 class PublicApiTest {
     private static final List<String> PACKAGES =
@@ -130,7 +131,10 @@ class PublicApiTest {
         }
     }
 
-    /** What a class has from one that is not public stands in it as a bridge. Other bridges are no members of their own: null. */
+    /**
+     * What a class has from one that is not public stands in it as a bridge. Other bridges are no members of their own:
+     * null.
+     */
     private static @Nullable Method hidden(Method bridge) {
         for (Class<?> above = bridge.getDeclaringClass().getSuperclass();
                 above != null && !isVisible(above);

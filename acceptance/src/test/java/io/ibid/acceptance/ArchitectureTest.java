@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which module and package may use which. {@code CoreArchitectureTest} and {@code PeerArchitectureTest} add the rules that keep effects
- * out of the core, and in their own packages.
+ * Which module and package may use which. {@code CoreArchitectureTest} and {@code PeerArchitectureTest} add the rules
+ * that keep effects out of the core, and in their own packages.
  */
 @Tag("slow")
 class ArchitectureTest {
@@ -67,7 +67,10 @@ class ArchitectureTest {
             "simulation", ". failover fault scenario workload oracle kernel machine network population disk contract",
             "cli", ". checkout service admin data demo options mesh shell config results client terminal logging");
 
-    /** The released API, whose packages name each other's types. They count as one package, above all others of {@code peer}. */
+    /**
+     * The released API, whose packages name each other's types. They count as one package, above all others of
+     * {@code peer}.
+     */
     private static final Set<String> SDK =
             Set.of("io.ibid", "io.ibid.legacy", "io.ibid.serialization", "io.ibid.transports");
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Java as the launcher starts it: with an archive of Ibid's classes, which spares each process a third of its start. Only jars can be
- * archived; where a build has made none, everything starts as well, only later.
+ * Java as the launcher starts it: with an archive of Ibid's classes, which spares each process a third of its start.
+ * Only jars can be archived; where a build has made none, everything starts as well, only later.
  */
 public final class Launched {
     private static final List<File> ENTRIES = Stream.of(

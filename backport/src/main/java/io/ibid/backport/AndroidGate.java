@@ -21,8 +21,9 @@ public final class AndroidGate {
     private AndroidGate() {}
 
     /**
-     * Arguments: a file of accepted violations, a folder of classes, and a file with the class path of their dependencies. Each line of the
-     * first file is a comment, or a regular expression for a source file and one for what it uses.
+     * Arguments: a file of accepted violations, a folder of classes, and a file with the class path of their
+     * dependencies. Each line of the first file is a comment, or a regular expression for a source file and one for
+     * what it uses.
      */
     public static void main(String[] arguments) throws IOException {
         List<Path> classPath = Stream.concat(

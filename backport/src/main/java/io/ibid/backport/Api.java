@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.tree.ClassNode;
 
-/** The classes of a runtime and their members, in Animal Sniffer's notation: {@code size()I} for a method, {@code count#I} for a field. */
+/**
+ * The classes of a runtime and their members, in Animal Sniffer's notation: {@code size()I} for a method,
+ * {@code count#I} for a field.
+ */
 final class Api {
     /** What the SDK and its acceptance tests use of the JDK. */
     private static final Set<String> MODULES = Set.of("java.base", "java.management", "jdk.management");

@@ -18,7 +18,10 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
-/** Finds what one class uses and a runtime lacks: in calls, method references, declarations, and members that our classes inherit. */
+/**
+ * Finds what one class uses and a runtime lacks: in calls, method references, declarations, and members that our
+ * classes inherit.
+ */
 final class ApiCheck {
     /** We replace the first two. JDK 17 has the others, and Android's build tools replace them. */
     private static final Set<String> DESUGARED = Set.of(

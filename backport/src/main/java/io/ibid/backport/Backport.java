@@ -19,15 +19,19 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Rewrites a folder of Java 21 classes in place, so that they run on JDK 17, and fails if they use anything that a supported runtime
- * lacks. A rewritten class has version 17, so a second run finds nothing to do. See docs/internals/decisions/portability.md.
+ * Rewrites a folder of Java 21 classes in place, so that they run on JDK 17, and fails if they use anything that a
+ * supported runtime lacks. A rewritten class has version 17, so a second run finds nothing to do. See
+ * docs/internals/decisions/portability.md.
  */
 public final class Backport {
     private static final int VERSION_OFFSET = 6;
 
     private Backport() {}
 
-    /** Arguments: {@code android} or {@code jdk-only}, the folder to rewrite, and the folders of the modules that it uses. */
+    /**
+     * Arguments: {@code android} or {@code jdk-only}, the folder to rewrite, and the folders of the modules that it
+     * uses.
+     */
     public static void main(String[] arguments) throws IOException {
         Set<String> violations = run(
                 !arguments[0].equals("jdk-only"),

@@ -30,8 +30,9 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Replaces what pattern matching needs of JDK 21. There a switch asks {@code SwitchBootstraps} for the number of the first label that
- * matches, starting at a given label because a guard may have failed. Here a generated method answers with a chain of tests.
+ * Replaces what pattern matching needs of JDK 21. There a switch asks {@code SwitchBootstraps} for the number of the
+ * first label that matches, starting at a given label because a guard may have failed. Here a generated method answers
+ * with a chain of tests.
  */
 final class PatternSwitches {
     static final String BOOTSTRAPS = "java/lang/runtime/SwitchBootstraps";

@@ -17,7 +17,9 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Redirects calls of missing methods, and references to them, to the public methods of the classes {@code …Backports}. */
+/**
+ * Redirects calls of missing methods, and references to them, to the public methods of the classes {@code …Backports}.
+ */
 final class Redirects {
     private record Signature(String name, String descriptor, boolean isStatic) {}
 
@@ -67,7 +69,10 @@ final class Redirects {
                 .orElse(null);
     }
 
-    /** Leaves alone the calls of {@code super} and those inside backports, which could recurse for ever. The check then reports them. */
+    /**
+     * Leaves alone the calls of {@code super} and those inside backports, which could recurse for ever. The check then
+     * reports them.
+     */
     void apply(ClassNode type, MethodNode method, List<Api> runtimes) {
         if (holdsBackports(type)) {
             return;

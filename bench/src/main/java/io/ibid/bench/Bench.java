@@ -47,7 +47,8 @@ public final class Bench {
      * @param rounds measured rounds a row, at least 5
      * @param csv a file to which the measurements are appended, or null
      * @param folder where the rows make their files: on the disk that is to be measured; null: the temporary directory
-     * @param page one of docs/performance*.md, to run its benchmarks in place of the named ones and write their figures into it; or null
+     * @param page one of docs/performance*.md, to run its benchmarks in place of the named ones and write their figures
+     *     into it; or null
      */
     public record Options(
             List<String> names,
@@ -219,7 +220,10 @@ public final class Bench {
         return run(steps, options, out, progress);
     }
 
-    /** A step that fails loses only its own rows. The page is written after each step, so an interrupted run keeps its rows too. */
+    /**
+     * A step that fails loses only its own rows. The page is written after each step, so an interrupted run keeps its
+     * rows too.
+     */
     static int run(List<Step> steps, Options options, PrintWriter out, PrintWriter progress)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(place(options), "ibid-bench-");
@@ -276,7 +280,10 @@ public final class Bench {
         return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
-    /** Where to measure. A temporary directory that is memory would make every fsync free; then it is the working directory. */
+    /**
+     * Where to measure. A temporary directory that is memory would make every fsync free; then it is the working
+     * directory.
+     */
     private static Path place(Options options) throws IOException {
         Path chosen = options.folder();
         if (chosen != null) {

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program of this module in a JVM like this one. It reads commands from stdin, responds in lines on stdout, and ends with its stdin, so
- * it does not outlive this JVM. Its errors go to this JVM's stderr. Confined to one thread.
+ * A program of this module in a JVM like this one. It reads commands from stdin, responds in lines on stdout, and ends
+ * with its stdin, so it does not outlive this JVM. Its errors go to this JVM's stderr. Confined to one thread.
  */
 public final class ChildJvm implements AutoCloseable {
     /** A program that hangs is killed, which fails its benchmark. */

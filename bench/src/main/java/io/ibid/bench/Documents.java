@@ -8,8 +8,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Documents of 20 fields and about 400 bytes of JSON: an order, with a random text id, texts, numbers, an array and a nested object.
- * The same seed gives the same documents. Confined to one thread.
+ * Documents of 20 fields and about 400 bytes of JSON: an order, with a random text id, texts, numbers, an array and a
+ * nested object. The same seed gives the same documents. Confined to one thread.
  */
 public final class Documents {
 

@@ -8,8 +8,8 @@ import javax.management.ObjectName;
 /**
  * The bytes of all live objects, counted one by one: what a collector calls used includes the gaps that it leaves.
  *
- * @param threadBytes those of them that the JDK keeps for threads that wait on sockets: their stacks, whose size changes with what is
- *     compiled, and their tables of buffers
+ * @param threadBytes those of them that the JDK keeps for threads that wait on sockets: their stacks, whose size
+ *     changes with what is compiled, and their tables of buffers
  */
 public record Heap(long bytes, long threadBytes) {
     private static final List<String> OF_THREADS = List.of("jdk.internal.vm.StackChunk", "[Ljava.nio.ByteBuffer;");

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in the Markdown of docs/performance*.md. People write the text, and the first three columns of each table: the name of a
- * measurement, its work and its unit. All further cells and the row {@code Run} are replaced together, so the page cannot mix runs.
+ * Fills in the Markdown of docs/performance*.md. People write the text, and the first three columns of each table: the
+ * name of a measurement, its work and its unit. All further cells and the row {@code Run} are replaced together, so the
+ * page cannot mix runs.
  */
 final class Page {
     static final String NOT_MEASURED = "not measured";

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of all sides, round by round. Sides take turns within a round, and the one that begins rotates, so that what the machine
- * does meanwhile hits all of them alike; a ratio is formed within its round.
+ * The values of all sides, round by round. Sides take turns within a round, and the one that begins rotates, so that
+ * what the machine does meanwhile hits all of them alike; a ratio is formed within its round.
  */
 public final class Rounds {
 
@@ -22,14 +22,17 @@ public final class Rounds {
         double measure(int slice) throws IOException, InterruptedException;
     }
 
-    /** The warm-up takes so many rounds at least, and continues until the compilers have had their time or it took the most rounds. */
+    /**
+     * The warm-up takes so many rounds at least, and continues until the compilers have had their time or it took the
+     * most rounds.
+     */
     private static final int WARM_UP_ROUNDS = 2;
 
     private static final int WARM_UP_ROUNDS_MAX = 60;
 
     /**
-     * Then ours continues alone until Java's compilers rest, for the others came compiled: the slower the disk, the fewer commits of ours are in
-     * those rounds. At rest they work for less than this part of a stretch of time.
+     * Then ours continues alone until Java's compilers rest, for the others came compiled: the slower the disk, the
+     * fewer commits of ours are in those rounds. At rest they work for less than this part of a stretch of time.
      */
     private static final double COMPILING_SHARE_MAX = 0.1;
 
@@ -45,8 +48,9 @@ public final class Rounds {
     /**
      * Lets the sides take turns, ours first in the list, after a warm-up that does not count.
      *
-     * @param slices how often each side has its turn within a round, a short one each time: a disk or a machine that is slow for a
-     *     second must not hit one side only. The round's value is the mean: of rates the harmonic one, since the slices are equal work
+     * @param slices how often each side has its turn within a round, a short one each time: a disk or a machine that is
+     *     slow for a second must not hit one side only. The round's value is the mean: of rates the harmonic one, since
+     *     the slices are equal work
      */
     public static Rounds take(Settings settings, int slices, Better better, List<Side> sides)
             throws IOException, InterruptedException {

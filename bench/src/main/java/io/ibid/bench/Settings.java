@@ -8,7 +8,8 @@ import java.util.List;
  * What holds for all rows of a run.
  *
  * @param rounds measured rounds of each side, after the warm-up
- * @param warmUp how long all sides take turns before ours continues until Java's compilers rest; zero where speed does not matter
+ * @param warmUp how long all sides take turns before ours continues until Java's compilers rest; zero where speed does
+ *     not matter
  * @param large whether the large sizes are taken
  * @param folder an empty directory for the run's files, on the disk that is to be measured
  * @param stores for the rows that compare them

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stores on which {@code store}, {@code query} and {@code cold} measure Ibid. A list of them begins with RocksDB, the baseline. */
+/**
+ * The stores on which {@code store}, {@code query} and {@code cold} measure Ibid. A list of them begins with RocksDB,
+ * the baseline.
+ */
 public enum StoreVariant {
     ROCKSDB(StoreKind.ROCKSDB, ""),
     SORTED(StoreKind.SORTED_FILES, "-sorted"),

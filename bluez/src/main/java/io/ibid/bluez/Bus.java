@@ -24,7 +24,10 @@ import org.freedesktop.dbus.types.Variant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A connection to the system's D-Bus. Values arrive as plain maps, lists and strings, and failures as {@link IOException}. Any thread. */
+/**
+ * A connection to the system's D-Bus. Values arrive as plain maps, lists and strings, and failures as
+ * {@link IOException}. Any thread.
+ */
 final class Bus implements AutoCloseable {
     private static final Logger log = Logs.of(Bus.class);
 
@@ -102,7 +105,10 @@ final class Bus implements AutoCloseable {
         return !isLost && connection.isConnected();
     }
 
-    /** The unique name of the running bluetoothd, or null. A call to such a name never starts a service that the user has stopped. */
+    /**
+     * The unique name of the running bluetoothd, or null. A call to such a name never starts a service that the user
+     * has stopped.
+     */
     @Nullable
     String bluezOwner() throws IOException {
         try {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * An adapter's connections to devices. BlueZ keeps a connection until it is told otherwise, and dials in both directions may share one. So
- * each dial and stream holds a lease, and the last lease disconnects. Any thread.
+ * An adapter's connections to devices. BlueZ keeps a connection until it is told otherwise, and dials in both
+ * directions may share one. So each dial and stream holds a lease, and the last lease disconnects. Any thread.
  */
 final class Connections {
     private static final Logger log = Logs.of(Connections.class);
@@ -47,7 +47,9 @@ final class Connections {
             return end.isDone();
         }
 
-        /** An expired lease does not disconnect, because the device may have come for another database on this adapter. */
+        /**
+         * An expired lease does not disconnect, because the device may have come for another database on this adapter.
+         */
         @SuppressWarnings("FutureReturnValueIgnored")
         void expireAfter(long seconds) {
             end.completeOnTimeout(true, seconds, TimeUnit.SECONDS).thenRun(() -> remove(this));

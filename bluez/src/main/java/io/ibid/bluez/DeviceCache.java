@@ -6,8 +6,9 @@ import java.util.Set;
 import org.freedesktop.dbus.DBusPath;
 
 /**
- * Bounds the devices that scans leave in bluetoothd, and in our copy of its objects. With {@code TemporaryTimeout = 0} it keeps every
- * address of every passer-by. Only devices that have appeared since this cache began are removed, and none that the user has a use for.
+ * Bounds the devices that scans leave in bluetoothd, and in our copy of its objects. With {@code TemporaryTimeout = 0}
+ * it keeps every address of every passer-by. Only devices that have appeared since this cache began are removed, and
+ * none that the user has a use for.
  */
 final class DeviceCache {
     static final int DEVICES_MAX = 1_024;

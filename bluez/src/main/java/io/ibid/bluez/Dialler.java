@@ -32,7 +32,10 @@ final class Dialler {
     private final Connections connections;
     private final int mtuMax;
 
-    /** Channels in a row that have opened, and carried nothing. Addresses change, so they are not counted for each device. */
+    /**
+     * Channels in a row that have opened, and carried nothing. Addresses change, so they are not counted for each
+     * device.
+     */
     private final AtomicInteger silentChannels = new AtomicInteger();
 
     private record Service(String path, int psm) {}
@@ -69,7 +72,10 @@ final class Dialler {
         requireConnected(lease);
     }
 
-    /** A device has Ibid's service once for each database. If the advertisement has changed since it was heard, the last one is tried. */
+    /**
+     * A device has Ibid's service once for each database. If the advertisement has changed since it was heard, the last
+     * one is tried.
+     */
     private Service findService(Handle handle) throws IOException {
         Service service = null;
         for (String path : characteristics(handle.device(), GattProfile.INFO)) {

@@ -22,7 +22,10 @@ final class Discovery {
     private static final int SIGHTINGS_MAX = 256;
     private static final int RSSI_UNKNOWN = -127;
 
-    /** BlueZ's filter by UUID misses service data. Without DuplicateData it reports only an advertisement that has changed. */
+    /**
+     * BlueZ's filter by UUID misses service data. Without DuplicateData it reports only an advertisement that has
+     * changed.
+     */
     private static final Map<String, Variant<?>> FILTER =
             Map.of("Transport", new Variant<>("le"), "DuplicateData", new Variant<>(true));
 

@@ -5,7 +5,9 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a scan has heard: the path of a device, and the advertisement, which tells the databases of that device apart. */
+/**
+ * What a scan has heard: the path of a device, and the advertisement, which tells the databases of that device apart.
+ */
 record Handle(String device, byte[] advertisement) {
     private static final Pattern TEXT = Pattern.compile("([\\w/]+)#((?:\\p{XDigit}{2})*)");
 

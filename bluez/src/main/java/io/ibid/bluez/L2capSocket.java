@@ -130,7 +130,10 @@ final class L2capSocket implements AutoCloseable {
                         .intValue());
     }
 
-    /** Waits for credit and for a half-empty buffer. Returns false, and has sent nothing, if the packet still does not fit. */
+    /**
+     * Waits for credit and for a half-empty buffer. Returns false, and has sent nothing, if the packet still does not
+     * fit.
+     */
     boolean send(byte[] packet) throws IOException {
         await(Libc.POLLOUT);
         return call(

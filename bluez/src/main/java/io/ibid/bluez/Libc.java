@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The socket calls of the C library, which Java lacks for Bluetooth. The constants are those of x86, Arm and RISC-V. */
+/**
+ * The socket calls of the C library, which Java lacks for Bluetooth. The constants are those of x86, Arm and RISC-V.
+ */
 interface Libc extends Library {
     int AF_BLUETOOTH = 31;
     int SOCK_SEQPACKET = 5;

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** Carries advertisements and packets between the guest's controllers. BlueZ's own emulator serves only one link for each. */
+/**
+ * Carries advertisements and packets between the guest's controllers. BlueZ's own emulator serves only one link for
+ * each.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Air {
     private static final long NANOS_PER_BYTE = 50_000; // 20 kB/s
@@ -144,7 +147,9 @@ final class Air {
         timer.schedule(() -> deliver(link), arrival - now, TimeUnit.NANOSECONDS);
     }
 
-    /** BlueZ opens channels of its own for Enhanced ATT. They have a fixed PSM, and are neither counted nor misdirected. */
+    /**
+     * BlueZ opens channels of its own for Enhanced ATT. They have a fixed PSM, and are neither counted nor misdirected.
+     */
     private void inspect(Link link, Controller sender, byte[] firstFragment) {
         int channel = Controller.u16(firstFragment, 7);
         if (dialledChannels.contains(new ChannelEnd(link.handle(), link.otherThan(sender), channel))) {

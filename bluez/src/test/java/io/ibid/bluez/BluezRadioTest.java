@@ -77,7 +77,10 @@ class BluezRadioTest {
         public void StopNotify() {}
     }
 
-    /** bluetoothd passes on writes without waiting for replies. With dbus-java's default of four threads, they overtake each other. */
+    /**
+     * bluetoothd passes on writes without waiting for replies. With dbus-java's default of four threads, they overtake
+     * each other.
+     */
     @Test
     @Tag("slow")
     void writes_without_response_arrive_in_order() throws Exception {

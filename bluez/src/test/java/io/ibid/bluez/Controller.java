@@ -11,7 +11,9 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
 
-/** An LE-only controller on {@code /dev/vhci}, which the kernel drives like a real one. {@link Air} guards its state. */
+/**
+ * An LE-only controller on {@code /dev/vhci}, which the kernel drives like a real one. {@link Air} guards its state.
+ */
 final class Controller {
     static final int TIMEOUT = 0x08;
 

@@ -9,7 +9,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The program inside the virtual machine. It runs the controllers, D-Bus and bluetoothd, and then the scenarios that its arguments name. */
+/**
+ * The program inside the virtual machine. It runs the controllers, D-Bus and bluetoothd, and then the scenarios that
+ * its arguments name.
+ */
 final class Guest {
     static final Logger log = LoggerFactory.getLogger(Guest.class);
 

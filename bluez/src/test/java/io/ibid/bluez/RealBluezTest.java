@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Linux and BlueZ in a virtual machine, with emulated controllers. This shows that the driver uses them rightly, and nothing about real radios. */
+/**
+ * Linux and BlueZ in a virtual machine, with emulated controllers. This shows that the driver uses them rightly, and
+ * nothing about real radios.
+ */
 @Tag("long")
 class RealBluezTest {
     private static final Path SCRIPTS = Path.of("src/test/guest").toAbsolutePath();

@@ -19,7 +19,10 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = "  jshell --class-path \"$(./ibid classpath)\"")
 final class ClasspathCommand implements Callable<Integer> {
-    /** {@code ArchiveTest} compares these with the artifacts' dependencies. The other jars would replace an app's logging, for example. */
+    /**
+     * {@code ArchiveTest} compares these with the artifacts' dependencies. The other jars would replace an app's
+     * logging, for example.
+     */
     private static final String LITE_JARS =
             "ibid-(lite|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";
 

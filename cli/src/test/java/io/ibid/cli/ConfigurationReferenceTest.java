@@ -12,7 +12,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The table of {@code docs/reference/configuration.md} is generated from the options of {@code serve} and {@code peer}. */
+/**
+ * The table of {@code docs/reference/configuration.md} is generated from the options of {@code serve} and {@code peer}.
+ */
 class ConfigurationReferenceTest {
     private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final String HEADER = "| Key | Value | Command | Meaning |\n|---|---|---|---|\n";

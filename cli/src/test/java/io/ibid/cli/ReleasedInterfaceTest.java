@@ -22,8 +22,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The commands, flags and settings of a release keep working: additions pass, removals and changes fail. The files of a release are never
- * changed.
+ * The commands, flags and settings of a release keep working: additions pass, removals and changes fail. The files of a
+ * release are never changed.
  */
 class ReleasedInterfaceTest {
     static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0");

@@ -16,11 +16,12 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The secret that the servers of a cluster share. The cluster's id and all its other keys are derived from it with HMAC-SHA256.
- * Thread-safe.
+ * The secret that the servers of a cluster share. The cluster's id and all its other keys are derived from it with
+ * HMAC-SHA256. Thread-safe.
  *
- * <p>A sealed message is a version byte, a random salt of 16 bytes, and the AES-256-GCM ciphertext with its tag. Each message has a key of
- * its own, derived from the purpose and the salt: random nonces under one key would be safe for only 2^32 messages, which a busy log exceeds.
+ * <p>A sealed message is a version byte, a random salt of 16 bytes, and the AES-256-GCM ciphertext with its tag. Each
+ * message has a key of its own, derived from the purpose and the salt: random nonces under one key would be safe for
+ * only 2^32 messages, which a busy log exceeds.
  */
 public final class ClusterKey {
     public static final int MIN_BYTES = 32;
@@ -46,8 +47,8 @@ public final class ClusterKey {
     }
 
     /**
-     * The key in a file with these contents. If they are text, line breaks at the end do not count, because editors and secret stores add
-     * and remove them.
+     * The key in a file with these contents. If they are text, line breaks at the end do not count, because editors and
+     * secret stores add and remove them.
      *
      * @throws IbidException {@code validation/invalid} for fewer than {@link #MIN_BYTES} bytes
      */

@@ -19,7 +19,8 @@ public final class KafkaErrors {
     /**
      * Calls the constructor of a client.
      *
-     * @throws IbidException {@code validation/invalid} if the client rejects its settings, {@code cluster/unavailable} if no broker's name resolves
+     * @throws IbidException {@code validation/invalid} if the client rejects its settings, {@code cluster/unavailable}
+     *     if no broker's name resolves
      */
     public static <T> T create(Supplier<T> constructor) {
         try {
@@ -55,7 +56,10 @@ public final class KafkaErrors {
         return new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "cannot " + operation + ": " + reason(cause), cause);
     }
 
-    /** The messages of a failure and its causes. Kafka's outermost one often says only that a client could not be constructed. */
+    /**
+     * The messages of a failure and its causes. Kafka's outermost one often says only that a client could not be
+     * constructed.
+     */
     public static String reason(Throwable failure) {
         List<String> messages = new ArrayList<>();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -17,8 +17,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The configuration of every Kafka client of a server: the brokers, Ibid's own settings, and those that the operator passes through, such as
- * TLS and SASL. Each method returns a new mutable map for the client's constructor. Keys and values of records are {@code byte[]}.
+ * The configuration of every Kafka client of a server: the brokers, Ibid's own settings, and those that the operator
+ * passes through, such as TLS and SASL. Each method returns a new mutable map for the client's constructor. Keys and
+ * values of records are {@code byte[]}.
  */
 public final class KafkaSettings {
     private static final Pattern BROKER =
@@ -77,7 +78,8 @@ public final class KafkaSettings {
 
     /**
      * @param brokers {@code HOST:PORT[,...]}
-     * @param passedThrough Kafka client properties; each client gets those that it knows, and those that no client knows, for plug-ins
+     * @param passedThrough Kafka client properties; each client gets those that it knows, and those that no client
+     *     knows, for plug-ins
      * @throws IbidException {@code validation/invalid} for a malformed address, or a setting that could lose data
      */
     public static KafkaSettings of(String brokers, Map<String, String> passedThrough) {
@@ -148,7 +150,10 @@ public final class KafkaSettings {
         return config;
     }
 
-    /** A consumer without a group. It must seek, and fails with {@code OffsetOutOfRangeException} instead of skipping records. */
+    /**
+     * A consumer without a group. It must seek, and fails with {@code OffsetOutOfRangeException} instead of skipping
+     * records.
+     */
     public Map<String, Object> consumer(String role) {
         Map<String, Object> config = client(role, ConsumerConfig.configNames());
         config.put("key.deserializer", ByteArrayDeserializer.class);

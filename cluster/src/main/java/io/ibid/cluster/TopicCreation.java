@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a topic on brokers that may not let it choose every setting, as hosted services and the policies of companies do.
+ * Creates a topic on brokers that may not let it choose every setting, as hosted services and the policies of companies
+ * do.
  *
  * @param fallbacks the values to try for settings whose first value is rejected
  */

@@ -28,14 +28,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Holds the core to its design: who may import whom, and nothing that would make two runs of one seed differ. The simulator is
- * only worth something as long as these hold, because it replays the core and nothing else.
+ * Holds the core to its design: who may import whom, and nothing that would make two runs of one seed differ. The
+ * simulator is only worth something as long as these hold, because it replays the core and nothing else.
  */
 @Tag("slow")
 class CoreArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
-    /** Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold}, {@code memory} and {@code platform}. */
+    /**
+     * Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold},
+     * {@code memory} and {@code platform}.
+     */
     private static final TreeMap<String, List<String>> IMPORTS = new TreeMap<>();
 
     static {
@@ -101,7 +104,9 @@ class CoreArchitectureTest {
                         "value"));
     }
 
-    /** The subpackages of the large packages: each uses itself and those after it, and the package above them uses all. */
+    /**
+     * The subpackages of the large packages: each uses itself and those after it, and the package above them uses all.
+     */
     private static final TreeMap<String, List<String>> SUBPACKAGES = new TreeMap<>();
 
     static {
@@ -261,7 +266,10 @@ class CoreArchitectureTest {
             .dependOnClassesThat(Forbidden.TYPES)
             .because("the world is reached through io.ibid.core.env only");
 
-    /** The storage engine is called from several threads. It has monitors but never waits on one, so one thread can run all of it. */
+    /**
+     * The storage engine is called from several threads. It has monitors but never waits on one, so one thread can run
+     * all of it.
+     */
     private static final ArchRule NO_LOCKING = noMethods()
             .that()
             .areDeclaredInClassesThat(resideOutsideOfPackages(ROOT + "storage.journal", ROOT + "storage.sorted"))

@@ -41,7 +41,9 @@ record Archive(Path home, Path runtime) {
         assertThat(ibid(folder, "demo", "--radio", "--once").output()).contains("simulated", "All agree");
     }
 
-    /** Starts a server with a generated shared key, writes and reads through the shell, and ends the server by SIGTERM. */
+    /**
+     * Starts a server with a generated shared key, writes and reads through the shell, and ends the server by SIGTERM.
+     */
     void assertServerAnswersShell(Path folder) throws IOException, InterruptedException {
         String apiKey = "the-api-key-of-this-test";
         ibid(folder, "keygen", "our key.pem").output();

@@ -331,7 +331,10 @@ class ArchiveTest {
         assertThat(files(folder)).as("RocksDB's files").anyMatch(file -> file.endsWith("ditto_store/CURRENT"));
     }
 
-    /** Each library is loaded only by the feature that needs it, so a missing {@code requires} shows only when that feature runs. */
+    /**
+     * Each library is loaded only by the feature that needs it, so a missing {@code requires} shows only when that
+     * feature runs.
+     */
     @Test
     @Tag("long")
     void every_library_works_on_the_module_path() throws Exception {

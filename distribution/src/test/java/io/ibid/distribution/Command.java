@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A program that a test runs in a folder. Its {@code JAVA_HOME} is the JDK of the tests, unless the test sets another. */
+/**
+ * A program that a test runs in a folder. Its {@code JAVA_HOME} is the JDK of the tests, unless the test sets another.
+ */
 final class Command {
     static final Path JDK = Path.of(System.getProperty("java.home"));
 

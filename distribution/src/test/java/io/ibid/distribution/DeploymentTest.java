@@ -17,8 +17,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/operations/deploying.md with the archive of this build. It runs every {@code sh} block in order, and repeats one that is
- * followed by a {@code text} block until it prints that text. {@code deployment-machine.sh} lists what stands in for the real machine.
+ * Follows docs/operations/deploying.md with the archive of this build. It runs every {@code sh} block in order, and
+ * repeats one that is followed by a {@code text} block until it prints that text. {@code deployment-machine.sh} lists
+ * what stands in for the real machine.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
@@ -83,7 +84,10 @@ class DeploymentTest {
         return "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /** Only a user of its own shows that the server may use the files that the steps create. Switching to one needs root. */
+    /**
+     * Only a user of its own shows that the server may use the files that the steps create. Switching to one needs
+     * root.
+     */
     private String serviceUser() throws IOException, InterruptedException {
         String probe =
                 "setpriv --reuid nobody --regid \"$(id -g nobody)\" --clear-groups \"$JAVA_HOME/bin/java\" -version";

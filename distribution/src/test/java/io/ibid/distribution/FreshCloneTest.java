@@ -47,7 +47,10 @@ class FreshCloneTest {
         runtime = Project.linkRuntime(shared);
     }
 
-    /** Links everything but Ibid from Maven's default repository. The projects below then neither download much nor cache Ibid. */
+    /**
+     * Links everything but Ibid from Maven's default repository. The projects below then neither download much nor
+     * cache Ibid.
+     */
     private static void linkCachedLibraries(Path repository) throws IOException {
         Path cached = Files.createDirectories(Path.of(System.getProperty("user.home"), ".m2/repository/io"));
         link(cached.getParent(), repository, "io");
@@ -162,7 +165,10 @@ class FreshCloneTest {
         return Project.documented(documentedText).replace("linux-x64", system + "-" + processor);
     }
 
-    /** Builds the README's program, runs it on the class path, on the module path and in a Spring Boot jar, and returns its libraries. */
+    /**
+     * Builds the README's program, runs it on the class path, on the module path and in a Spring Boot jar, and returns
+     * its libraries.
+     */
     private List<File> assertProjectRuns(String dependencies) throws Exception {
         Project.writeReadmeProgram(folder.resolve("src/main/java"));
         Files.writeString(folder.resolve("pom.xml"), """

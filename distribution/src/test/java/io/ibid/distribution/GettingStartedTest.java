@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the archive's own getting-started page in a shell, with nothing but the archive and a JDK. Only the ports differ. */
+/**
+ * Follows the archive's own getting-started page in a shell, with nothing but the archive and a JDK. Only the ports
+ * differ.
+ */
 @Tag("slow")
 class GettingStartedTest {
     private static final Path ARCHIVES = Path.of(Objects.requireNonNull(System.getProperty("ibid.archives")));

@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The checkout that is tested. The tests take programs and settings from its documentation, so that they test what users copy. */
+/**
+ * The checkout that is tested. The tests take programs and settings from its documentation, so that they test what
+ * users copy.
+ */
 final class Project {
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     static final String VERSION = Objects.requireNonNull(System.getProperty("ibid.version"), "set by pom.xml");
@@ -45,7 +48,10 @@ final class Project {
         return runtime;
     }
 
-    /** Writes the README's program as the class {@code app.TwoPeers}, and the documented descriptor of the module {@code app}. */
+    /**
+     * Writes the README's program as the class {@code app.TwoPeers}, and the documented descriptor of the module
+     * {@code app}.
+     */
     static List<Path> writeReadmeProgram(Path sources) throws IOException {
         Files.createDirectories(sources.resolve("app"));
         String program = "package app;\n" + codeBlock(ROOT.resolve("README.md"), "class TwoPeers");
@@ -54,7 +60,10 @@ final class Project {
                 Files.writeString(sources.resolve("module-info.java"), documented("module app")));
     }
 
-    /** Runs the README's program with these arguments for {@code java}. It must print its document, and no warning about native code. */
+    /**
+     * Runs the README's program with these arguments for {@code java}. It must print its document, and no warning about
+     * native code.
+     */
     static void assertReadmeProgramRuns(Path folder, Path runtime, Object... arguments)
             throws IOException, InterruptedException {
         Stream<Object> java = Stream.of(runtime.resolve("bin/java"), "-XX:TieredStopAtLevel=1", "-Dport=" + freePort());

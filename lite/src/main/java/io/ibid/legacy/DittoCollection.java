@@ -64,8 +64,8 @@ public final class DittoCollection {
     }
 
     /**
-     * The documents for which a condition holds: {@code color == 'red' && mileage > 3}. One that cannot be read is refused at once, with
-     * its place ({@code query/invalid}).
+     * The documents for which a condition holds: {@code color == 'red' && mileage > 3}. One that cannot be read is
+     * refused at once, with its place ({@code query/invalid}).
      */
     public DittoPendingCursorOperation find(String query) {
         return find(query, Map.of());
@@ -108,7 +108,8 @@ public final class DittoCollection {
     }
 
     /**
-     * Takes in a copy of a file; a document gets it when the attachment is set as the value of a field. Blocks until the copy is on disk.
+     * Takes in a copy of a file; a document gets it when the attachment is set as the value of a field. Blocks until
+     * the copy is on disk.
      *
      * @param metadata strings for whoever finds the token
      */

@@ -3,8 +3,9 @@ package io.ibid.legacy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that several peers can add to at the same time: all their increments count. A new one, as the value of a field in an upsert,
- * makes the field a counter that begins at 0; where there is one already it stays as it is. DQL calls it PN_COUNTER.
+ * A number that several peers can add to at the same time: all their increments count. A new one, as the value of a
+ * field in an upsert, makes the field a counter that begins at 0; where there is one already it stays as it is. DQL
+ * calls it PN_COUNTER.
  */
 public sealed class DittoCounter permits DittoMutableCounter {
     private final double value;

@@ -1,6 +1,8 @@
 package io.ibid.legacy;
 
-/** Where a database that is opened with {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} finds its place. */
+/**
+ * Where a database that is opened with {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} finds its place.
+ */
 public interface DittoDependencies {
 
     /** The database's own directory; one process at a time can open it. */

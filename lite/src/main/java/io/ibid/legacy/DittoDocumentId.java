@@ -6,11 +6,16 @@ import io.ibid.peer.sdk.PlainValues;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The id of a document: a string, an integer, a boolean, a list or a map of such. Ids are equal when their content is. */
+/**
+ * The id of a document: a string, an integer, a boolean, a list or a map of such. Ids are equal when their content is.
+ */
 public final class DittoDocumentId {
     private final Value value;
 
-    /** @param value the content, or another id; what cannot be one is refused where it is used ({@code store/document-id}) */
+    /**
+     * @param value the content, or another id; what cannot be one is refused where it is used
+     *     ({@code store/document-id})
+     */
     public DittoDocumentId(Object value) {
         this(PlainContent.value(Objects.requireNonNull(value, "value")));
     }
@@ -32,7 +37,10 @@ public final class DittoDocumentId {
         return plain;
     }
 
-    /** The id as a condition has it: {@code collection.find("_id == " + id.toQueryCompatibleString())}. Texts and numbers only. */
+    /**
+     * The id as a condition has it: {@code collection.find("_id == " + id.toQueryCompatibleString())}. Texts and
+     * numbers only.
+     */
     public String toQueryCompatibleString() {
         return Json.write(value);
     }

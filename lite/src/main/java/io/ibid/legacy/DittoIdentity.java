@@ -7,8 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With whom a database syncs, and how it shows who it is, as version 4 has it. {@link #config()} tells what version 5 says instead. The dependencies of an
- * identity play no part: those of {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} count.
+ * With whom a database syncs, and how it shows who it is, as version 4 has it. {@link #config()} tells what version 5
+ * says instead. The dependencies of an identity play no part: those of
+ * {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} count.
  */
 public sealed interface DittoIdentity {
 
@@ -19,7 +20,8 @@ public sealed interface DittoIdentity {
      * Logs in at a server with a token that all devices share, for development.
      *
      * @param enableDittoCloudSync plays no part: there is no other server than the one at {@code customAuthUrl}
-     * @param customAuthUrl the server, {@code https} unless it runs on this machine; null: none, and small peers of this machine sync with each other
+     * @param customAuthUrl the server, {@code https} unless it runs on this machine; null: none, and small peers of
+     *     this machine sync with each other
      */
     record OnlinePlayground(
             DittoDependencies dependencies,

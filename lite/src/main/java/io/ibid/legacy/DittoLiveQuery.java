@@ -8,7 +8,10 @@ import io.ibid.peer.runtime.Observer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A running live query. It runs until it is stopped or the database is closed, whether or not anybody keeps this object. */
+/**
+ * A running live query. It runs until it is stopped or the database is closed, whether or not anybody keeps this
+ * object.
+ */
 public final class DittoLiveQuery implements AutoCloseable {
     private final Engine engine;
     private final String query;

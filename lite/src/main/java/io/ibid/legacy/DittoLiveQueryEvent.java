@@ -22,7 +22,10 @@ public sealed interface DittoLiveQueryEvent {
         return ContentHash.mnemonic(hash(documents));
     }
 
-    /** The first call: these are the documents that matched when the live query began. It comes once and before all others. */
+    /**
+     * The first call: these are the documents that matched when the live query began. It comes once and before all
+     * others.
+     */
     final class Initial implements DittoLiveQueryEvent {
         static final Initial EVENT = new Initial();
 
@@ -35,8 +38,9 @@ public sealed interface DittoLiveQueryEvent {
     }
 
     /**
-     * A later call. To make the new list out of the old one: take out what is deleted and what moves away; then, in ascending order, put
-     * what is inserted and what moves in at its index in the new list, and replace what is updated.
+     * A later call. To make the new list out of the old one: take out what is deleted and what moves away; then, in
+     * ascending order, put what is inserted and what moves in at its index in the new list, and replace what is
+     * updated.
      */
     final class Update implements DittoLiveQueryEvent {
         /** The documents of the last call. */
@@ -48,7 +52,9 @@ public sealed interface DittoLiveQueryEvent {
         /** Indices in the old list, ascending. */
         public final List<Integer> deletions;
 
-        /** Indices in the new list, ascending, of documents with another content than before; also of such that moved. */
+        /**
+         * Indices in the new list, ascending, of documents with another content than before; also of such that moved.
+         */
         public final List<Integer> updates;
 
         /** Documents that are in another order; one that is merely pushed along by others is not among them. */

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A document in an update: its paths can be read and written. Confined to the callback; it shows what the update has done so far. */
+/**
+ * A document in an update: its paths can be read and written. Confined to the callback; it shows what the update has
+ * done so far.
+ */
 public final class DittoMutableDocument {
     /** Its {@code _id}, which cannot be changed. */
     public final DittoDocumentId id;

@@ -35,7 +35,10 @@ public final class DittoMutableDocumentPath extends DittoPathValue {
         return edit.value(path);
     }
 
-    /** Replaces what stands here; a {@link DittoCounter} makes it a new counter. A change inside a list writes the whole list. */
+    /**
+     * Replaces what stands here; a {@link DittoCounter} makes it a new counter. A change inside a list writes the whole
+     * list.
+     */
     public void set(@Nullable Object value) {
         edit.set(path, value);
     }
@@ -43,7 +46,8 @@ public final class DittoMutableDocumentPath extends DittoPathValue {
     /**
      * Likewise.
      *
-     * @param isDefault writes only when nothing stands here, and not over what another peer has written before and this one has seen
+     * @param isDefault writes only when nothing stands here, and not over what another peer has written before and this
+     *     one has seen
      */
     public void set(@Nullable Object value, boolean isDefault) {
         if (!isDefault || getValue() == null) {

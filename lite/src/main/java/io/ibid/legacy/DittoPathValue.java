@@ -7,14 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands at a path of a document. Each kind has two getters: {@code getInt()} gives null when something else stands there, {@code
- * getIntValue()} a value that stands for nothing (0, false, "", an empty list or map).
+ * What stands at a path of a document. Each kind has two getters: {@code getInt()} gives null when something else
+ * stands there, {@code getIntValue()} a value that stands for nothing (0, false, "", an empty list or map).
  */
 public abstract sealed class DittoPathValue permits DittoDocumentPath, DittoMutableDocumentPath {
 
     DittoPathValue() {}
 
-    /** The plain object: String, Long, Double, Boolean, List, Map, byte[]; null for null and when nothing stands there. */
+    /**
+     * The plain object: String, Long, Double, Boolean, List, Map, byte[]; null for null and when nothing stands there.
+     */
     public abstract @Nullable Object getValue();
 
     /** Null when something else stands there. */

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What a collection's {@code find} selects. {@link #sort}, {@link #limit} and {@link #offset} narrow this same operation and return it;
- * everything else runs it. Without a sort documents come in the order of their ids. Confined to one thread until it runs.
+ * What a collection's {@code find} selects. {@link #sort}, {@link #limit} and {@link #offset} narrow this same
+ * operation and return it; everything else runs it. Without a sort documents come in the order of their ids. Confined
+ * to one thread until it runs.
  */
 public final class DittoPendingCursorOperation {
     private static final Logger LOG = Logs.of("io.ibid.legacy");
@@ -54,7 +55,10 @@ public final class DittoPendingCursorOperation {
                 engine.run(selection.select(), selection.arguments()).rows());
     }
 
-    /** Changes the documents in one transaction; gives what was done to each, also to those that stayed as they were (nothing). */
+    /**
+     * Changes the documents in one transaction; gives what was done to each, also to those that stayed as they were
+     * (nothing).
+     */
     public Map<DittoDocumentId, List<DittoUpdateResult>> update(DittoMutableDocumentsUpdater changes) {
         return Writes.update(engine, selection, documents -> Thrown.call(() -> changes.update(documents)));
     }

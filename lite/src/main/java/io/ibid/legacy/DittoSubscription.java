@@ -3,7 +3,10 @@ package io.ibid.legacy;
 import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.peer.runtime.sync.Subscription;
 
-/** What this peer wants from others; active until it is cancelled or the database is closed, whether or not anybody keeps this object. */
+/**
+ * What this peer wants from others; active until it is cancelled or the database is closed, whether or not anybody
+ * keeps this object.
+ */
 public final class DittoSubscription implements AutoCloseable {
     private final Engine engine;
     private final LegacySelection selection;

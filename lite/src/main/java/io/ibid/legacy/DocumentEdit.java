@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an update does to one document: the content as it becomes, and the changes in their order. A path is a list of field names and of
- * places in lists; DQL cannot name an element of a list, so a change behind a place writes the whole list.
+ * What an update does to one document: the content as it becomes, and the changes in their order. A path is a list of
+ * field names and of places in lists; DQL cannot name an element of a list, so a change behind a place writes the whole
+ * list.
  */
 final class DocumentEdit {
     private final DittoDocumentId id;

@@ -63,7 +63,10 @@ public final class LegacyStore {
         });
     }
 
-    /** A number that is the same on all peers for which these queries select the same documents now: 64 bits, not negative. */
+    /**
+     * A number that is the same on all peers for which these queries select the same documents now: 64 bits, not
+     * negative.
+     */
     public BigInteger queriesHash(List<DittoPendingCursorOperation> queries) {
         List<DittoDocument> documents = new ArrayList<>();
         queries.forEach(query -> documents.addAll(query.exec()));

@@ -19,7 +19,10 @@ public final class Release {
         return reported.startsWith("0.1.") || reported.startsWith("0.2.");
     }
 
-    /** The commit that it was built from, as 40 hexadecimal digits; {@code unknown} when that was no checkout of its repository. */
+    /**
+     * The commit that it was built from, as 40 hexadecimal digits; {@code unknown} when that was no checkout of its
+     * repository.
+     */
     public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
             if (in == null) {

@@ -22,10 +22,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One immutable value of the data model: an argument of a statement, or what a document holds. Equal when the canonical CBOR is equal.
+ * One immutable value of the data model: an argument of a statement, or what a document holds. Equal when the canonical
+ * CBOR is equal.
  *
- * <p>{@link #asString} and its like read it, {@link #of(String)} and its like make one, {@link Dictionary} and {@link Array} hold
- * several. Tags and integers beyond 64 bits can be read, written and converted; statements do not take them as arguments.
+ * <p>{@link #asString} and its like read it, {@link #of(String)} and its like make one, {@link Dictionary} and
+ * {@link Array} hold several. Tags and integers beyond 64 bits can be read, written and converted; statements do not
+ * take them as arguments.
  */
 public abstract sealed class DittoCborSerializable extends ValueFactories
         permits DittoCborSerializable.Array,
@@ -81,8 +83,8 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
     }
 
     /**
-     * This value as an object of a class: a record, a bean, a {@link Map}, a boxed primitive; Jackson sets its properties, and what the
-     * class does not know is left out.
+     * This value as an object of a class: a record, a bean, a {@link Map}, a boxed primitive; Jackson sets its
+     * properties, and what the class does not know is left out.
      *
      * @throws DittoException.ValidationException {@code validation/type-mismatch} when the class cannot hold it
      */
@@ -190,7 +192,10 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         }
     }
 
-    /** A value with a tag that says what it means, such as 0 for a date and time as text or 2 for a big integer as bytes. */
+    /**
+     * A value with a tag that says what it means, such as 0 for a date and time as text or 2 for a big integer as
+     * bytes.
+     */
     public static final class Tagged extends DittoCborSerializable {
         private final DittoULong tag;
         private final DittoCborSerializable value;
@@ -306,8 +311,8 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
     }
 
     /**
-     * Values by name: a document, a nested object or the arguments of a statement. {@link #get(String)} gives values of this class;
-     * as a {@link Map} it is unmodifiable and gives plain objects.
+     * Values by name: a document, a nested object or the arguments of a statement. {@link #get(String)} gives values of
+     * this class; as a {@link Map} it is unmodifiable and gives plain objects.
      */
     public static final class Dictionary extends DictionaryMap {
         private final Value.@Nullable Struct content;

@@ -130,7 +130,10 @@ public abstract sealed class DittoJsonSerializable
         return Json.write(value);
     }
 
-    /** As null, {@link Boolean}, {@link Long}, {@link Double}, {@link String}, {@link List} or {@link Map}, unmodifiable. */
+    /**
+     * As null, {@link Boolean}, {@link Long}, {@link Double}, {@link String}, {@link List} or {@link Map},
+     * unmodifiable.
+     */
     public @Nullable Object toPlain() {
         return PlainValues.of(value);
     }

@@ -10,12 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a value as what it may be: each {@code asXOrNull} gives null when it is something else, or a number out of the range. Integer
- * accessors take integers only; those for floating point every number that they can hold exactly.
+ * Reads a value as what it may be: each {@code asXOrNull} gives null when it is something else, or a number out of the
+ * range. Integer accessors take integers only; those for floating point every number that they can hold exactly.
  */
 abstract class OptionalAccessors {
 
-    /** The engine's value; null when it has none for this: an integer beyond 64 bits, a tag, or something that holds one of them. */
+    /**
+     * The engine's value; null when it has none for this: an integer beyond 64 bits, a tag, or something that holds one
+     * of them.
+     */
     abstract @Nullable Value valueOrNull();
 
     private @Nullable Long integerWithin(long min, long max) {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a value as what it has to be. Each {@code asX} throws a {@link DittoException.ValidationException} with the code
- * {@code validation/type-mismatch} when it is something else, or a number out of the range.
+ * Reads a value as what it has to be. Each {@code asX} throws a {@link DittoException.ValidationException} with the
+ * code {@code validation/type-mismatch} when it is something else, or a number out of the range.
  */
 abstract class StrictAccessors extends OptionalAccessors {
 

@@ -69,8 +69,9 @@ abstract class ValueFactories extends NullableAccessors {
     }
 
     /**
-     * The value of an object: null, a boxed primitive, text, a character or an enum's constant (as text), bytes, an integer of any
-     * size, an iterable or an array, a map with text as keys, a value of this class, or a record or bean, whose properties Jackson reads.
+     * The value of an object: null, a boxed primitive, text, a character or an enum's constant (as text), bytes, an
+     * integer of any size, an iterable or an array, a map with text as keys, a value of this class, or a record or
+     * bean, whose properties Jackson reads.
      *
      * @throws IllegalArgumentException naming the class that is none of these
      */

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Bluetooth LE. Without a {@link DittoRadio} driver its transport reports the condition {@code NoBleHardware}. Not thread-safe; an instance takes a copy. */
+/**
+ * Bluetooth LE. Without a {@link DittoRadio} driver its transport reports the condition {@code NoBleHardware}. Not
+ * thread-safe; an instance takes a copy.
+ */
 public final class DittoBluetoothLeConfig {
     private boolean enabled;
     private DittoRadio.Settings settings = DittoRadio.Settings.DEFAULT;

@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whom a peer connects to, again and again until it succeeds. Nobody by default. Not thread-safe; an instance takes a copy. */
+/**
+ * Whom a peer connects to, again and again until it succeeds. Nobody by default. Not thread-safe; an instance takes a
+ * copy.
+ */
 public final class DittoConnect {
     private static final int RETRY_MS = 5_000;
 

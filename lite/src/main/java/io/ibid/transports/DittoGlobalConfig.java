@@ -10,7 +10,9 @@ public final class DittoGlobalConfig {
     private long syncGroup;
     private long routingHint;
 
-    /** Peers that find each other by themselves connect only within one group: 0 to 2^32 - 1, 0 by default. No security. */
+    /**
+     * Peers that find each other by themselves connect only within one group: 0 to 2^32 - 1, 0 by default. No security.
+     */
     public long getSyncGroup() {
         return syncGroup;
     }
@@ -24,8 +26,8 @@ public final class DittoGlobalConfig {
     }
 
     /**
-     * A number that logins and WebSockets send in the header {@code X-DITTO-ROUTING-HINT}, so that a load balancer can lead related peers
-     * to one server. 0, the default, sends none.
+     * A number that logins and WebSockets send in the header {@code X-DITTO-ROUTING-HINT}, so that a load balancer can
+     * lead related peers to one server. 0, the default, sends none.
      */
     public long getRoutingHint() {
         return routingHint;

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Listening for HTTP. Off; all addresses; port 80. It takes the server's library on the class path. Not thread-safe; an instance takes a copy. */
+/**
+ * Listening for HTTP. Off; all addresses; port 80. It takes the server's library on the class path. Not thread-safe; an
+ * instance takes a copy.
+ */
 public final class DittoHttpListenConfig {
     private boolean enabled;
     private String interfaceIp = "[::]";
@@ -63,7 +66,10 @@ public final class DittoHttpListenConfig {
         this.tlsKeyPath = tlsKeyPath;
     }
 
-    /** The PEM file of the certificate chain, reloaded when it changes. Null by default: plain HTTP, on loopback addresses only. */
+    /**
+     * The PEM file of the certificate chain, reloaded when it changes. Null by default: plain HTTP, on loopback
+     * addresses only.
+     */
     public @Nullable String getTlsCertificatePath() {
         return tlsCertificatePath;
     }

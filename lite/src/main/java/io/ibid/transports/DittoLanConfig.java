@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the peers of the same database and sync group on the local network, and syncs with them. The peer needs a shared key or a login. Not
- * thread-safe; an instance takes a copy.
+ * Finds the peers of the same database and sync group on the local network, and syncs with them. The peer needs a
+ * shared key or a login. Not thread-safe; an instance takes a copy.
  */
 public final class DittoLanConfig {
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
@@ -26,7 +26,10 @@ public final class DittoLanConfig {
         this.enabled = enabled;
     }
 
-    /** Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers} are. */
+    /**
+     * Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers}
+     * are.
+     */
     public boolean isMdnsEnabled() {
         return mdnsEnabled;
     }
@@ -109,7 +112,10 @@ public final class DittoLanConfig {
             return this;
         }
 
-        /** Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers} are. */
+        /**
+         * Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers}
+         * are.
+         */
         public boolean isMdnsEnabled() {
             return config.mdnsEnabled;
         }

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The transports that find peers by themselves. All off by default; an instance that was not configured has them on. Not thread-safe; an instance takes a copy. */
+/**
+ * The transports that find peers by themselves. All off by default; an instance that was not configured has them on.
+ * Not thread-safe; an instance takes a copy.
+ */
 public final class DittoPeerToPeer {
     private DittoBluetoothLeConfig bluetoothLe = new DittoBluetoothLeConfig();
     private DittoLanConfig lan = new DittoLanConfig();

@@ -5,26 +5,30 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One database's use of a short-range radio, such as Bluetooth LE. A radio only moves bytes. Ibid decides what to advertise, when to scan
- * and whom to dial, and it authenticates, encrypts and retries.
+ * One database's use of a short-range radio, such as Bluetooth LE. A radio only moves bytes. Ibid decides what to
+ * advertise, when to scan and whom to dial, and it authenticates, encrypts and retries.
  *
- * <p>Ibid calls a radio from several threads, and only {@link #dial} may block. A radio remembers its advertisement and scan mode, and
- * restores them when its adapter returns.
+ * <p>Ibid calls a radio from several threads, and only {@link #dial} may block. A radio remembers its advertisement and
+ * scan mode, and restores them when its adapter returns.
  *
- * <p>A stream delivers all bytes in order, or ends. Writes block while the link is busy, and buffer as little as they can, because an edit
- * cannot overtake buffered bytes. Closing either direction does not block. It ends the link, and the reads and writes at both ends.
+ * <p>A stream delivers all bytes in order, or ends. Writes block while the link is busy, and buffer as little as they
+ * can, because an edit cannot overtake buffered bytes. Closing either direction does not block. It ends the link, and
+ * the reads and writes at both ends.
  */
 public interface DittoRadio extends AutoCloseable {
     /** The size of an advertisement, which fits a legacy Bluetooth LE packet beside a 128-bit UUID. */
     int ADVERTISEMENT_BYTES = 10;
 
-    /** Replaces the advertisement, and with it the device's address if the radio can. An empty array stops advertising. */
+    /**
+     * Replaces the advertisement, and with it the device's address if the radio can. An empty array stops advertising.
+     */
     void advertise(byte[] advertisement);
 
     void scan(ScanMode mode);
 
     /**
-     * Connects to a device, and ends when the thread is interrupted or the radio is closed. Ibid makes one dial at a time.
+     * Connects to a device, and ends when the thread is interrupted or the radio is closed. Ibid makes one dial at a
+     * time.
      *
      * @param handle as {@link Listener#onSeen} reported it
      * @throws IOException if the device is out of range, or either adapter has no room for a link
@@ -38,10 +42,16 @@ public interface DittoRadio extends AutoCloseable {
     /** Opens radios. Ibid finds the platform's driver through {@link java.util.ServiceLoader}. */
     @FunctionalInterface
     interface Driver {
-        /** Returns at once, with a radio that neither advertises nor scans. A missing adapter is a {@link Problem}, not a failure. */
+        /**
+         * Returns at once, with a radio that neither advertises nor scans. A missing adapter is a {@link Problem}, not
+         * a failure.
+         */
         DittoRadio open(Listener listener);
 
-        /** The method that Ibid calls. A driver that can apply the settings overrides it. Ibid reopens a radio when they change. */
+        /**
+         * The method that Ibid calls. A driver that can apply the settings overrides it. Ibid reopens a radio when they
+         * change.
+         */
         default DittoRadio open(Listener listener, Settings settings) {
             return open(listener);
         }
@@ -81,7 +91,10 @@ public interface DittoRadio extends AutoCloseable {
         /** Hands over a stream that another device has dialled. Ibid closes it. */
         void onAccepted(DittoByteStream stream);
 
-        /** Reports all present problems, once the adapter's state is known and after each change. A healthy radio reports an empty list. */
+        /**
+         * Reports all present problems, once the adapter's state is known and after each change. A healthy radio
+         * reports an empty list.
+         */
         void onCondition(List<Problem> problems);
     }
 

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Listening for TCP connections of other peers. Off; all addresses; port 4040. Not thread-safe; an instance takes a copy. */
+/**
+ * Listening for TCP connections of other peers. Off; all addresses; port 4040. Not thread-safe; an instance takes a
+ * copy.
+ */
 public final class DittoTcpListenConfig {
     private boolean enabled;
     private String interfaceIp = "[::]";

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How a peer reaches others and lets itself be reached; a new one does neither. Not thread-safe; an instance takes a copy. */
+/**
+ * How a peer reaches others and lets itself be reached; a new one does neither. Not thread-safe; an instance takes a
+ * copy.
+ */
 public final class DittoTransportConfig {
     private DittoPeerToPeer peerToPeer = new DittoPeerToPeer();
     private DittoConnect connect = new DittoConnect();

@@ -3,7 +3,10 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Wi-Fi Aware, on Android. Elsewhere its transport reports the condition {@code WifiDisabled}. Not thread-safe; an instance takes a copy. */
+/**
+ * Wi-Fi Aware, on Android. Elsewhere its transport reports the condition {@code WifiDisabled}. Not thread-safe; an
+ * instance takes a copy.
+ */
 public final class DittoWifiAwareConfig {
     private boolean enabled;
 

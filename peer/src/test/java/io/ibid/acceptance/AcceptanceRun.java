@@ -9,7 +9,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs the tests of this package, except the long ones and those of RocksDB, in a process that {@code LiteOnJdk17Test} starts. */
+/**
+ * Runs the tests of this package, except the long ones and those of RocksDB, in a process that {@code LiteOnJdk17Test}
+ * starts.
+ */
 public final class AcceptanceRun {
     private AcceptanceRun() {}
 

@@ -85,7 +85,10 @@ class LeakAcceptanceTest {
         assertNothingGrows(5, 20);
     }
 
-    /** Runs in its own process, with a fixed heap and without the C2 compiler, whose memory would grow more than that of the instances. */
+    /**
+     * Runs in its own process, with a fixed heap and without the C2 compiler, whose memory would grow more than that of
+     * the instances.
+     */
     @Test
     @Tag("long")
     void a_thousand_instances_leave_no_thread_no_open_file_and_no_memory() throws Exception {

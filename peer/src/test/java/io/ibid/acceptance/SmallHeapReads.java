@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Reads through the SDK of more data than the heap holds. {@link SmallHeapReadsTest} runs each scenario in a JVM of its own. */
+/**
+ * Reads through the SDK of more data than the heap holds. {@link SmallHeapReadsTest} runs each scenario in a JVM of its
+ * own.
+ */
 final class SmallHeapReads {
 
     private final Ditto ditto;

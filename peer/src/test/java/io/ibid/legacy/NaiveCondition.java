@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition of the older language with its text and its meaning, written from the language's description and not from the engine: true,
- * false, or null for unknown. What is compared with something absent, with null or with another type is unknown.
+ * A condition of the older language with its text and its meaning, written from the language's description and not from
+ * the engine: true, false, or null for unknown. What is compared with something absent, with null or with another type
+ * is unknown.
  */
 sealed interface NaiveCondition {
     /** What an absent field is. */

@@ -29,7 +29,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The application in a peer's JVM. It reads requests from stdin, performs them through the public SDK, and answers on stdout. */
+/**
+ * The application in a peer's JVM. It reads requests from stdin, performs them through the public SDK, and answers on
+ * stdout.
+ */
 final class App {
     static final String DATABASE = "model";
 

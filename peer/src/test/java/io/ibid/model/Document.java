@@ -27,7 +27,10 @@ record Document(String id, long kind, long n, @Nullable String label, long hits,
         return fields;
     }
 
-    /** The fields with the size of the body in place of the body, so that a result of any number of documents fits a small heap. */
+    /**
+     * The fields with the size of the body in place of the body, so that a result of any number of documents fits a
+     * small heap.
+     */
     Map<String, Object> outline() {
         Map<String, Object> outline = fields();
         outline.remove("body");

@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
-/** Stands for a long random string, so that the model need not hold it. The string starts with its seed, which makes it checkable. */
+/**
+ * Stands for a long random string, so that the model need not hold it. The string starts with its seed, which makes it
+ * checkable.
+ */
 record Filler(int seed, int length) implements Serializable {
     static final int LENGTH_MIN = 8;
 

@@ -92,7 +92,10 @@ record Operation(Statement statement, Function<NavigableMap<String, Document>, O
                         (old, changed) -> changed));
     }
 
-    /** An UPDATE of all documents that fails halfway, at the document {@code id} if that exists, and then must leave no trace. */
+    /**
+     * An UPDATE of all documents that fails halfway, at the document {@code id} if that exists, and then must leave no
+     * trace.
+     */
     static Operation updateFailingAt(String collection, String id) {
         Assignment increment = new Assignment(
                 "APPLY hits INCREMENT BY CASE WHEN _id = :id THEN 1.5 ELSE 1 END",

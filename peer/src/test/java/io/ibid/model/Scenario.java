@@ -21,8 +21,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * One run of two peers against the model. The seed decides the thresholds, the heaps, which peer has which store, the documents and the steps. It does not decide
- * how threads and processes interleave, so a failure that depends on timing may need several attempts.
+ * One run of two peers against the model. The seed decides the thresholds, the heaps, which peer has which store, the
+ * documents and the steps. It does not decide how threads and processes interleave, so a failure that depends on timing
+ * may need several attempts.
  */
 final class Scenario implements AutoCloseable {
     /** Stands for the id of a commit that was never acknowledged. */
@@ -40,7 +41,10 @@ final class Scenario implements AutoCloseable {
     private final List<Runnable> steps = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
 
-    /** Odd seeds have tiny thresholds, and half of them have documents to match. Every tenth seed has more data than heap. */
+    /**
+     * Odd seeds have tiny thresholds, and half of them have documents to match. Every tenth seed has more data than
+     * heap.
+     */
     Scenario(long seed, Path folder) {
         this.seed = seed;
         hasTinyThresholds = seed % 2 != 0;
@@ -200,7 +204,9 @@ final class Scenario implements AutoCloseable {
         collection.compare();
     }
 
-    /** Evicts changes that have not synced yet, too. They must reach the follower all the same, and return from there. */
+    /**
+     * Evicts changes that have not synced yet, too. They must reach the follower all the same, and return from there.
+     */
     private void evictOnWriter(SyncedCollection collection) {
         replicateFully(collection);
         goOffline(collection.writer);
@@ -291,7 +297,10 @@ final class Scenario implements AutoCloseable {
         compareAfterRestart(peer);
     }
 
-    /** Times an UPDATE of all documents, and kills the peer while it repeats it. All of it or nothing must be there afterwards. */
+    /**
+     * Times an UPDATE of all documents, and kills the peer while it repeats it. All of it or nothing must be there
+     * afterwards.
+     */
     private void killInMidStatement(ModelCollection collection) {
         PeerProcess peer = collection.writer;
         Operation update = collection.workload.updateAll();

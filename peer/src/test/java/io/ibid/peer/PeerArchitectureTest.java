@@ -93,7 +93,10 @@ class PeerArchitectureTest {
                 .check(IBID);
     }
 
-    /** The dependency in the other direction is part of the released API: the constructor of LegacyStore names the blocking store. */
+    /**
+     * The dependency in the other direction is part of the released API: the constructor of LegacyStore names the
+     * blocking store.
+     */
     @Test
     void the_blocking_store_does_not_depend_on_the_legacy_store() {
         noClasses()

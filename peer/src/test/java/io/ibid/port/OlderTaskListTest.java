@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application as they are written in Java for version 4 of the original: opened with an identity, with calls that block, errors that are caught where
- * the documentation caught them, and lambdas that return Kotlin's {@code Unit}.
+ * An application as they are written in Java for version 4 of the original: opened with an identity, with calls that
+ * block, errors that are caught where the documentation caught them, and lambdas that return Kotlin's {@code Unit}.
  */
 class OlderTaskListTest {
     @TempDir

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application from before DQL as they are written in Java: classes for callbacks, fields for what documents and events have. */
+/**
+ * An application from before DQL as they are written in Java: classes for callbacks, fields for what documents and
+ * events have.
+ */
 @Tag("slow")
 class OldestTaskListTest {
     @TempDir

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server application as they are written for version 5 of the original: a manager that owns the instance, and a repository with stages. */
+/**
+ * A server application as they are written for version 5 of the original: a manager that owns the instance, and a
+ * repository with stages.
+ */
 @Tag("slow")
 class TaskBoardTest {
     @TempDir

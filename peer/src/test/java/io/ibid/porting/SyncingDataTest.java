@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls and patterns of the guide to syncing data: subscriptions, live queries, eviction, windows of time, states, soft deletes. */
+/**
+ * The calls and patterns of the guide to syncing data: subscriptions, live queries, eviction, windows of time, states,
+ * soft deletes.
+ */
 class SyncingDataTest {
     @TempDir
     Path directory;

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Accessors of every kind, numbers at the ends of their ranges, tags, big integers, and the objects of an application. */
+/**
+ * Accessors of every kind, numbers at the ends of their ranges, tags, big integers, and the objects of an application.
+ */
 @DisplayName("CBOR: every accessor's strict/OrNull/Nullable variant incl. range limits, unsigned values, "
         + "tagged, big integers; JSON round trip.")
 class CborKindsTest {

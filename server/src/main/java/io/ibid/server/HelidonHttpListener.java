@@ -22,7 +22,10 @@ public final class HelidonHttpListener implements HttpListener {
                         .developmentToken(options.developmentToken()));
     }
 
-    /** Peers with a credential use TLS inside their WebSocket, so their port needs no certificate to be reachable from other machines. */
+    /**
+     * Peers with a credential use TLS inside their WebSocket, so their port needs no certificate to be reachable from
+     * other machines.
+     */
     private static TlsChoice tls(OpenDatabase database, HttpOptions options) {
         HttpOptions.TlsFiles files = options.tls();
         if (files != null) {

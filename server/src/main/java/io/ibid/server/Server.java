@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves databases on one HTTP port, alone or as one server of a cluster. The caller owns the main database or the cluster, and keeps it open while the server runs. */
+/**
+ * Serves databases on one HTTP port, alone or as one server of a cluster. The caller owns the main database or the
+ * cluster, and keeps it open while the server runs.
+ */
 public final class Server implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
@@ -54,7 +57,8 @@ public final class Server implements HttpServer {
     /**
      * Starts a server, and returns once its port is open.
      *
-     * @throws IbidException {@code transport/listen-failed} when the port cannot be had, {@code validation/invalid} for a bad option
+     * @throws IbidException {@code transport/listen-failed} when the port cannot be had, {@code validation/invalid} for
+     *     a bad option
      */
     public static Server start(OpenDatabase main, ServerOptions options) {
         return start(main, options, ServedOpenDatabase::new);
@@ -84,7 +88,8 @@ public final class Server implements HttpServer {
     }
 
     /**
-     * Starts one server of a cluster, and returns once its ports are open and it has joined. Requests then wait for a leader.
+     * Starts one server of a cluster, and returns once its ports are open and it has joined. Requests then wait for a
+     * leader.
      *
      * @throws IbidException as {@link #start(OpenDatabase, ServerOptions)}, and whatever the cluster throws
      */
@@ -180,7 +185,10 @@ public final class Server implements HttpServer {
         return Objects.requireNonNull(cluster, "this server is not in a cluster");
     }
 
-    /** See {@link ListenerAuthority#follow}. A server of a cluster first waits for the rotations that the leader knows of. */
+    /**
+     * See {@link ListenerAuthority#follow}. A server of a cluster first waits for the rotations that the leader knows
+     * of.
+     */
     public void followAuthority(Consumer<X509Certificate> listener) {
         if (cluster != null) {
             for (Value state : cluster.askOthers("/" + databases.mainId() + "/api/v5/auth/authority")

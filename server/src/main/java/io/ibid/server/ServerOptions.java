@@ -14,7 +14,10 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link Server} is started. Each option has a getter and a chaining setter. The server reads them while it starts. */
+/**
+ * How a {@link Server} is started. Each option has a getter and a chaining setter. The server reads them while it
+ * starts.
+ */
 public final class ServerOptions {
     private final String host;
     private final int port;
@@ -137,7 +140,10 @@ public final class ServerOptions {
         return this;
     }
 
-    /** Kinds of sinks for change feeds. Each replaces the provided one of its name, as a cluster does to offer its own brokers. */
+    /**
+     * Kinds of sinks for change feeds. Each replaces the provided one of its name, as a cluster does to offer its own
+     * brokers.
+     */
     public List<SinkType> sinkTypes() {
         return sinkTypes;
     }
@@ -167,7 +173,10 @@ public final class ServerOptions {
         return this;
     }
 
-    /** What devices must present in a development login; null: any token, but only from this machine and without a provider. */
+    /**
+     * What devices must present in a development login; null: any token, but only from this machine and without a
+     * provider.
+     */
     public @Nullable String developmentToken() {
         return developmentToken;
     }
@@ -177,7 +186,9 @@ public final class ServerOptions {
         return this;
     }
 
-    /** Routes of the program that starts the server, such as the demo's. They pass the same filters as the server's own. */
+    /**
+     * Routes of the program that starts the server, such as the demo's. They pass the same filters as the server's own.
+     */
     public List<Route> extraRoutes() {
         return extraRoutes;
     }

@@ -120,7 +120,10 @@ class AccessRulesTest {
                 .isEqualTo(expected);
     }
 
-    /** The table has a row for each rule but the first and the last, in their order. Its last column names what the rule covers. */
+    /**
+     * The table has a row for each rule but the first and the last, in their order. Its last column names what the rule
+     * covers.
+     */
     private static Map<String, AccessRule> documentedRules() throws IOException {
         List<String> rows = Files.readAllLines(Path.of("../docs/reference/permissions.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Least role |"))

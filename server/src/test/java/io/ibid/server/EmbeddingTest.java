@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server leaves the process of its application as it was. Each test has a JVM of its own, because the serial filter is global. */
+/**
+ * A server leaves the process of its application as it was. Each test has a JVM of its own, because the serial filter
+ * is global.
+ */
 @Tag("slow")
 final class EmbeddingTest {
     @TempDir

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A server in this process, on a free loopback port, started as {@code serve} does it. Its main database is {@code demo}. */
+/**
+ * A server in this process, on a free loopback port, started as {@code serve} does it. Its main database is
+ * {@code demo}.
+ */
 public final class RealServer implements AutoCloseable {
     /** The operator key. */
     public static final String KEY = "0123456789abcdef";

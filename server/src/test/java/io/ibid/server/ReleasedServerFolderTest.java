@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The data folder of a released server is served as before. The fixture is what {@code serve} and {@code peer --connect URL} of that release
- * left: they synced one note each, then the device wrote a third while the server was down. {@code api-key.txt} is the generated key.
+ * The data folder of a released server is served as before. The fixture is what {@code serve} and
+ * {@code peer --connect URL} of that release left: they synced one note each, then the device wrote a third while the
+ * server was down. {@code api-key.txt} is the generated key.
  */
 @Tag("slow")
 final class ReleasedServerFolderTest {

@@ -26,7 +26,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A database whose statements are stage directions: {@code ROWS 10 100}, {@code INSERT a b}, {@code FAIL query/invalid text}, … */
+/**
+ * A database whose statements are stage directions: {@code ROWS 10 100}, {@code INSERT a b},
+ * {@code FAIL query/invalid text}, …
+ */
 public final class ScriptedDatabase implements ServedDatabase {
     public static final long COMMIT = 41;
 

@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Devices with nothing but Bluetooth walk through a cabin of 60 m and take orders, in virtual time. Each walks to a random place at 0.5 to
- * 1.4 m/s and stands there for five seconds on average, also after the last order. One thread.
+ * Devices with nothing but Bluetooth walk through a cabin of 60 m and take orders, in virtual time. Each walks to a
+ * random place at 0.5 to 1.4 m/s and stands there for five seconds on average, also after the last order. One thread.
  */
 public final class CabinRun {
     private static final double LENGTH_METRES = 60;

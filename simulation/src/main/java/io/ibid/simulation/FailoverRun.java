@@ -34,9 +34,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seeded run of a cluster: three servers on a simulated log, with clients and a device, under faults. Then the faults end, and the cluster
- * must recover by itself. At last the log loses records, which every replica must notice. docs/internals/replication.md lists the
- * invariants C1 to C6.
+ * One seeded run of a cluster: three servers on a simulated log, with clients and a device, under faults. Then the
+ * faults end, and the cluster must recover by itself. At last the log loses records, which every replica must notice.
+ * docs/internals/replication.md lists the invariants C1 to C6.
  */
 public final class FailoverRun {
     private static final int SERVERS = 3;

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The rules of the design that can be left out to see whether the runs notice, by the promise that should fall first. */
+/**
+ * The rules of the design that can be left out to see whether the runs notice, by the promise that should fall first.
+ */
 public enum Rule {
     LWWDROP(Promise.DOCUMENTS),
     NOREAP(Promise.DOCUMENTS),

@@ -7,7 +7,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the small run in a large one that goes wrong: as few steps as possible, then without each peer that is not needed for it. */
+/**
+ * Finds the small run in a large one that goes wrong: as few steps as possible, then without each peer that is not
+ * needed for it.
+ */
 public final class Shrinking {
 
     private Shrinking() {}

@@ -65,11 +65,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few peers that write, sync, and fail in every way, in virtual time: the production database in simulated processes, on simulated disks
- * and links. One seed is one run, down to every byte.
+ * A few peers that write, sync, and fail in every way, in virtual time: the production database in simulated processes,
+ * on simulated disks and links. One seed is one run, down to every byte.
  *
- * <p>First all is busy and breaks; then everything is fixed and nothing is written any more, and within a while all must be equal, all
- * acknowledged, and quiet.
+ * <p>First all is busy and breaks; then everything is fixed and nothing is written any more, and within a while all
+ * must be equal, all acknowledged, and quiet.
  */
 public final class SimulationRun implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
@@ -366,7 +366,10 @@ public final class SimulationRun implements Cluster {
         seen.requireNobodyAccused();
     }
 
-    /** Anti-entropy may repair an unselected copy at any time, so the run does not end while that is passed on. The wait is bounded. */
+    /**
+     * Anti-entropy may repair an unselected copy at any time, so the run does not end while that is passed on. The wait
+     * is bounded.
+     */
     private void runUntilQuiet() {
         time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
         runWhileActive();
@@ -534,7 +537,10 @@ public final class SimulationRun implements Cluster {
         IndexOracle.check(peer);
     }
 
-    /** The oracles treat a salvage as a restart. They cannot read a store that a failed salvage has left closed, so that process ends. */
+    /**
+     * The oracles treat a salvage as a restart. They cannot read a store that a failed salvage has left closed, so that
+     * process ends.
+     */
     private void salvaged(SimulatedPeer peer) {
         if (Objects.requireNonNull(peer.files()).isOpen()) {
             trace.add(peer.address(), "salvage", "");

@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/** Many runs, one after the other for who looks at them, several at once for the machine. Runs have nothing in common. */
+/**
+ * Many runs, one after the other for who looks at them, several at once for the machine. Runs have nothing in common.
+ */
 public final class SimulationRuns {
     private static final int AHEAD = 4;
 
@@ -49,7 +51,8 @@ public final class SimulationRuns {
     }
 
     /**
-     * Runs one run of many peers who all have the same documents, each linked with about three others, while some of them come and go.
+     * Runs one run of many peers who all have the same documents, each linked with about three others, while some of
+     * them come and go.
      *
      * @param progress is told now and then how far it is, for people who wait
      */

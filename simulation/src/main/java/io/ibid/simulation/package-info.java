@@ -1,8 +1,10 @@
 /**
- * Deterministic simulation of the unmodified core: disks that lose power, links that break and clocks that jump, all in virtual time.
+ * Deterministic simulation of the unmodified core: disks that lose power, links that break and clocks that jump, all in
+ * virtual time.
  *
- * <p>A run is a function of its seed, so a failure prints one number and that number replays it. {@link io.ibid.simulation.SimulationRun} puts one run
- * together from these packages, each of which uses only those above it in this list:
+ * <p>A run is a function of its seed, so a failure prints one number and that number replays it.
+ * {@link io.ibid.simulation.SimulationRun} puts one run together from these packages, each of which uses only those
+ * above it in this list:
  *
  * <ol>
  *   <li>{@code network}: virtual time and connections
@@ -14,7 +16,8 @@
  *   <li>{@code scenario}: the plan of a run, random or scripted
  * </ol>
  *
- * <p>Two packages stand alone. {@code kernel} checks the histories of single documents, and {@code contract} checks implementations of storage.
+ * <p>Two packages stand alone. {@code kernel} checks the histories of single documents, and {@code contract} checks
+ * implementations of storage.
  */
 @NullMarked
 package io.ibid.simulation;

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restricted device gets an attachment only through a document that it may read, and whose token is backed by the content. */
+/**
+ * A restricted device gets an attachment only through a document that it may read, and whose token is backed by the
+ * content.
+ */
 class AttachmentPermissionTest {
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;

@@ -194,7 +194,9 @@ class BackfillTest extends SessionFixture {
         Lab.process(server).database().sync().restrictTo(new SyncScopes(scopes));
     }
 
-    /** A document entered the query while nobody looked, so the sender thought wrongly that its old fields were known. */
+    /**
+     * A document entered the query while nobody looked, so the sender thought wrongly that its old fields were known.
+     */
     @Test
     void what_had_to_come_again_is_asked_for_in_the_next_session() {
         assertThat(hasPainted()).isTrue();

@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The lists that precede a transfer (evictions, HELD, reconciliation) may be longer than a session, and starve neither direction. */
+/**
+ * The lists that precede a transfer (evictions, HELD, reconciliation) may be longer than a session, and starve neither
+ * direction.
+ */
 @Tag("slow")
 class BreakingLinkTest extends SessionFixture {
     private static final String MENU = "SELECT * FROM `menu`";
@@ -337,7 +340,10 @@ class BreakingLinkTest extends SessionFixture {
         awaitOverSmallSessions(5 * 320 * DOCUMENT_BYTES / 4, () -> hasAll(device, added));
     }
 
-    /** The reconciliation outlasts the sessions, and the device's disk is still busy with a batch when each of them ends. */
+    /**
+     * The reconciliation outlasts the sessions, and the device's disk is still busy with a batch when each of them
+     * ends.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_progressive_backfill_resumes_within_documents_that_the_device_has(boolean hasEvicted) {
@@ -357,7 +363,10 @@ class BreakingLinkTest extends SessionFixture {
         });
     }
 
-    /** The device has too many evictions to name, so it reconciles, and finds that the other peer lacks the large document. */
+    /**
+     * The device has too many evictions to name, so it reconciles, and finds that the other peer lacks the large
+     * document.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_surplus_document_crosses_once_if_a_backfill_or_a_stored_repair_has_it_too(boolean isBackfilled) {

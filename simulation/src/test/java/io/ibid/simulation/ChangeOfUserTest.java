@@ -29,7 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The users of a shared till are kept apart: on a failing disk, in attachments, and at the server. Ann works in shop a. */
+/**
+ * The users of a shared till are kept apart: on a failing disk, in attachments, and at the server. Ann works in shop a.
+ */
 class ChangeOfUserTest {
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;

@@ -60,7 +60,9 @@ class ChannelThresholdTest {
 
     // ---- seeded workloads
 
-    /** Two peers have the attachments, a relay lies between them and the peer that fetches, and links fail meanwhile. */
+    /**
+     * Two peers have the attachments, a relay lies between them and the peer that fetches, and links fail meanwhile.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void attachments_arrive_whole_over_a_relay_and_failing_links(int seed) {

@@ -198,7 +198,10 @@ class ContentErasureTest {
         assertThat(erase(fresh)).isEqualTo(new Erasure.Done(1, 300, 0));
     }
 
-    /** The device was told that the server has the content. It writes the token again, and then keeps nothing that it need not. */
+    /**
+     * The device was told that the server has the content. It writes the token again, and then keeps nothing that it
+     * need not.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"p", "another"})
     void an_offline_device_that_refers_to_an_erased_content_delivers_it_again(String id) {

@@ -12,7 +12,10 @@ class DeletionTest extends SessionFixture {
 
     private SimulatedPeer friend;
 
-    /** A device that wants blue cars, a server, and a friend at the server who wants the same. The device is not connected yet. */
+    /**
+     * A device that wants blue cars, a server, and a friend at the server who wants the same. The device is not
+     * connected yet.
+     */
     private void deviceAlone() {
         server = lab.peer(true);
         device = lab.peer(false);

@@ -83,7 +83,10 @@ class DepartureTest extends SessionFixture {
         }
     }
 
-    /** The wider subscription selects the closed orders, so they leave nothing when they are written. The link's credit holds up the scan. */
+    /**
+     * The wider subscription selects the closed orders, so they leave nothing when they are written. The link's credit
+     * holds up the scan.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"SELECT * FROM `orders`", "SELECT * FROM `orders` WHERE `orders`.`day` = 2"})
     void they_are_updated_if_a_wider_subscription_is_cancelled_before_they_are_sent(String wider) {
@@ -111,7 +114,9 @@ class DepartureTest extends SessionFixture {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** The receiver answers the first HELD with a filter, which the sender applies to the remaining documents by itself. */
+    /**
+     * The receiver answers the first HELD with a filter, which the sender applies to the remaining documents by itself.
+     */
     @ParameterizedTest
     @ValueSource(ints = {10, 11, 31, 101})
     void a_new_subscription_updates_more_of_them_than_one_request_asks_about(int count) {

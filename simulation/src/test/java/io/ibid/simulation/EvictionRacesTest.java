@@ -38,7 +38,9 @@ class EvictionRacesTest extends SessionFixture {
         Lab.process(device).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
     }
 
-    /** The server gets the copy of the car "own" in a session that does not name its eviction. Returns the withheld ACK. */
+    /**
+     * The server gets the copy of the car "own" in a session that does not name its eviction. Returns the withheld ACK.
+     */
     private Withholding sendCopyOfAnEarlierEviction() {
         Withholding acks = startDeviceAndServer(true);
         insertCars(server, 1);

@@ -4,7 +4,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Storms that nobody has run before. A seed changes its meaning with the code, so whatever this finds becomes a directed test. */
+/**
+ * Storms that nobody has run before. A seed changes its meaning with the code, so whatever this finds becomes a
+ * directed test.
+ */
 @Tag("long")
 class FreshStormsTest {
     @Test

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A disk fails for a while. Afterwards writes and sync resume without a restart, and nothing that was shown or acknowledged is lost. */
+/**
+ * A disk fails for a while. Afterwards writes and sync resume without a restart, and nothing that was shown or
+ * acknowledged is lost.
+ */
 class FullDiskTest {
     private static final String ORDERS = "SELECT * FROM orders";
 

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is kept. */
+/**
+ * A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is
+ * kept.
+ */
 class GiantTest extends SessionFixture {
     private static final int DEVICES = 5;
 

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Documents that leave a query while its subscriber does not look: nobody has watched them go, so he is asked what he holds. */
+/**
+ * Documents that leave a query while its subscriber does not look: nobody has watched them go, so he is asked what he
+ * holds.
+ */
 class HeldTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 

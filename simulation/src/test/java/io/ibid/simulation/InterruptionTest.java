@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The application changes its mind, or the link breaks, while a certain message is in flight: what storms have found, one by one. */
+/**
+ * The application changes its mind, or the link breaks, while a certain message is in flight: what storms have found,
+ * one by one.
+ */
 class InterruptionTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";

@@ -30,7 +30,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A quiet little run for scripted scenarios: peers that do what the test says, on links of one millisecond, with every frame on record. */
+/**
+ * A quiet little run for scripted scenarios: peers that do what the test says, on links of one millisecond, with every
+ * frame on record.
+ */
 final class Lab {
     private static final int LENGTH_BYTES = 4;
 

@@ -6,7 +6,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shape of large meshes, in the {@link ModelMesh}. Each must become connected and quiet, with few links and short paths. */
+/**
+ * The shape of large meshes, in the {@link ModelMesh}. Each must become connected and quiet, with few links and short
+ * paths.
+ */
 class LargeMeshTest {
     private static final int SETTLE_SECONDS_MAX = 120;
 
@@ -57,7 +60,9 @@ class LargeMeshTest {
         check(mesh, "merged", 1, diameterMax);
     }
 
-    /** Peers at random places in a square, with a range that makes the network about {@code visibleDiameter} hops wide. */
+    /**
+     * Peers at random places in a square, with a range that makes the network about {@code visibleDiameter} hops wide.
+     */
     private static void radios(int size, int visibleDiameter, int diameterMax) {
         SplittableRandom random = new SplittableRandom(size);
         double[] x = random.doubles(size).toArray();

@@ -51,7 +51,10 @@ class LinkTest extends SessionFixture {
         assertThat(dialsInALongOutage(500)).isBetween(150, 301);
     }
 
-    /** Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer answers each one with ERROR. */
+    /**
+     * Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer answers each one with
+     * ERROR.
+     */
     @Test
     void a_change_of_network_ends_a_long_backoff() {
         dialsInALongOutage(900_000);
@@ -128,7 +131,10 @@ class LinkTest extends SessionFixture {
         assertThat(lab.labels().stream().filter("CHUNK"::equals)).hasSize(1);
     }
 
-    /** While the slow link's HELLO is arriving, the dialer sends a PING on it. That does not mean that it has admitted the link. */
+    /**
+     * While the slow link's HELLO is arriving, the dialer sends a PING on it. That does not mean that it has admitted
+     * the link.
+     */
     @Test
     void of_two_simultaneous_dials_the_first_stays_although_the_other_is_probed_before_its_hello() {
         server = lab.peer(true);

@@ -6,7 +6,10 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Causal order as a story: Bob has lost his cat and finds it again, and nobody may read "great news" under the first post alone. */
+/**
+ * Causal order as a story: Bob has lost his cat and finds it again, and nobody may read "great news" under the first
+ * post alone.
+ */
 class LostCatTest extends SessionFixture {
     private static final String POSTS = "SELECT * FROM `posts`";
     private static final String REPLIES = "SELECT * FROM `replies`";

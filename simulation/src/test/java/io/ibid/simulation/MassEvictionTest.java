@@ -83,7 +83,10 @@ class MassEvictionTest extends SessionFixture {
                 .containsExactly(FaultCode.BUSY);
     }
 
-    /** The device has only staged the cars when the server compares, and would take the server to hold what came from there. */
+    /**
+     * The device has only staged the cars when the server compares, and would take the server to hold what came from
+     * there.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_server_with_too_many_to_name_gets_back_what_a_resumed_backfill_had_staged(boolean isKilledAfterwards) {

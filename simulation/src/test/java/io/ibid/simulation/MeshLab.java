@@ -112,7 +112,9 @@ final class MeshLab {
         return shape;
     }
 
-    /** Writes a document into {@code c} at each writer, and checks that each reader gets them all within a few seconds. */
+    /**
+     * Writes a document into {@code c} at each writer, and checks that each reader gets them all within a few seconds.
+     */
     void assertDocumentsArrive(List<SimulatedPeer> writers, List<SimulatedPeer> readers, Object... fields) {
         List<String> ids = new ArrayList<>();
         for (SimulatedPeer writer : writers) {

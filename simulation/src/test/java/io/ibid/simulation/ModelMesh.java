@@ -33,8 +33,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mesh of production {@link ConnectionChooser}s without databases, cheap enough for a thousand peers. Sessions and presence are modelled:
- * a link opens after a few milliseconds unless an end is full, and all peers see one presence graph, which is one to two seconds old.
+ * A mesh of production {@link ConnectionChooser}s without databases, cheap enough for a thousand peers. Sessions and
+ * presence are modelled: a link opens after a few milliseconds unless an end is full, and all peers see one presence
+ * graph, which is one to two seconds old.
  */
 final class ModelMesh {
     private static final long PRESENCE_US = 1_000_000;
@@ -73,7 +74,8 @@ final class ModelMesh {
     /**
      * What a peer with a login wants and may do.
      *
-     * @param claimed what it announces; null for a peer of version 0.2, which announces no rights and ignores those of others
+     * @param claimed what it announces; null for a peer of version 0.2, which announces no rights and ignores those of
+     *     others
      */
     record Role(
             SubscriptionSummary subscriptions,

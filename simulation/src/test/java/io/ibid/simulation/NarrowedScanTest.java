@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sender that finds documents by their ids or by an index delivers the same as one that reads the whole collection. */
+/**
+ * A sender that finds documents by their ids or by an index delivers the same as one that reads the whole collection.
+ */
 @Tag("slow")
 class NarrowedScanTest {
     private static final int ORDERS = 120;

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The memory of what remote peers send. A simulated heap is tiny, so the least limits apply: 32 MiB for a message, 16 MiB for subscriptions. */
+/**
+ * The memory of what remote peers send. A simulated heap is tiny, so the least limits apply: 32 MiB for a message, 16
+ * MiB for subscriptions.
+ */
 @Tag("slow")
 class ParsedMessagesTest {
     private final Lab lab = new Lab();

@@ -33,7 +33,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The power goes at every moment of a change that is written in parts, with and without a bulk write: afterwards there is all of it, or nothing. */
+/**
+ * The power goes at every moment of a change that is written in parts, with and without a bulk write: afterwards there
+ * is all of it, or nothing.
+ */
 @Tag("slow")
 class PartsUnderPowerCutTest {
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A backfill that is sent straight from records and stored without a merge ends like one that extracts and merges all deltas. */
+/**
+ * A backfill that is sent straight from records and stored without a merge ends like one that extracts and merges all
+ * deltas.
+ */
 class PlainDocumentsTest {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
     private static final int CARS = 60;

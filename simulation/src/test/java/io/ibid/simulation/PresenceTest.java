@@ -296,7 +296,9 @@ class PresenceTest {
         assertThat(bytes[0]).isBetween(12 * 150L, 13 * 250L);
     }
 
-    /** Links break in every way, devices die, forget the time and come back, some for longer than others remember them. */
+    /**
+     * Links break in every way, devices die, forget the time and come back, some for longer than others remember them.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     @Tag("slow")
@@ -350,7 +352,9 @@ class PresenceTest {
         }
     }
 
-    /** What a peer should see, by what each peer knows of its own links; one that broke a rule may still be kept away. */
+    /**
+     * What a peer should see, by what each peer knows of its own links; one that broke a rule may still be kept away.
+     */
     private String truth(SimulatedPeer own) {
         List<SimulatedPeer> reached = new ArrayList<>(List.of(own));
         for (int i = 0; i < reached.size(); i++) {

@@ -125,7 +125,10 @@ class RadioTest {
         }
     }
 
-    /** A link lasts at most 30 s, and the manuals take 80 s. Each neighbor resumes its own transfer when the newcomer passes again. */
+    /**
+     * A link lasts at most 30 s, and the manuals take 80 s. Each neighbor resumes its own transfer when the newcomer
+     * passes again.
+     */
     @Test
     @Tag("long")
     void a_first_sync_completes_although_the_device_keeps_walking_from_neighbor_to_neighbor() {

@@ -24,7 +24,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads that fail for a while abort tasks of the loop. The database must neither stop nor forget what those tasks were about to do. */
+/**
+ * Reads that fail for a while abort tasks of the loop. The database must neither stop nor forget what those tasks were
+ * about to do.
+ */
 @Tag("slow")
 class ReadFailureTest extends SessionFixture {
     private static final Tuning READS_REACH_FILES = Tuning.production()

@@ -697,7 +697,10 @@ class ReadOnlyRelayTest {
         assertThat(coverage.gaps(RelayThreshold.values())).isEmpty();
     }
 
-    /** Replicas purge removals at different times and get the versions in different orders, and still rebuild what the server has signed. */
+    /**
+     * Replicas purge removals at different times and get the versions in different orders, and still rebuild what the
+     * server has signed.
+     */
     @Test
     @Tag("slow")
     void concurrent_writers_removals_and_restarts_leave_every_till_with_the_servers_menu() {

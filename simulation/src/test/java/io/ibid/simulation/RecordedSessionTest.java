@@ -28,8 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Sessions that earlier versions have had, frame by frame, with what each said: every later version must understand them alike. A file is
- * never changed; a version that speaks otherwise adds one, made with {@code -Dibid.corpus.session=NAME}.
+ * Sessions that earlier versions have had, frame by frame, with what each said: every later version must understand
+ * them alike. A file is never changed; a version that speaks otherwise adds one, made with
+ * {@code -Dibid.corpus.session=NAME}.
  */
 class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";

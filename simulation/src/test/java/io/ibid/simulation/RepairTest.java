@@ -35,8 +35,9 @@ class RepairTest extends SessionFixture {
     }
 
     /**
-     * Friend and device know each other, and the device is away when the friend gets the document from the server. Then the device gets it and changes it,
-     * so that the friend will offer an old copy to somebody who knows better. Its subscription does not select the new one.
+     * Friend and device know each other, and the device is away when the friend gets the document from the server. Then
+     * the device gets it and changes it, so that the friend will offer an old copy to somebody who knows better. Its
+     * subscription does not select the new one.
      */
     private SimulatedPeer friendWithAStaleCopy() {
         return friendWithStaleCopies(List.of("c"));
@@ -136,7 +137,10 @@ class RepairTest extends SessionFixture {
                 .isZero();
     }
 
-    /** Only the server knows still that the document was deleted. The old copy alone would make no commit there; with something new it does. */
+    /**
+     * Only the server knows still that the document was deleted. The old copy alone would make no commit there; with
+     * something new it does.
+     */
     @Test
     void a_stale_copy_is_repaired_when_it_comes_with_something_new() {
         connect();

@@ -13,7 +13,10 @@ import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A device whose folder was put back to an older state: nothing that others have is lost, and nothing that it writes is dropped. */
+/**
+ * A device whose folder was put back to an older state: nothing that others have is lost, and nothing that it writes is
+ * dropped.
+ */
 class RestoreTest {
     private static final String CARS = "SELECT * FROM cars";
 
@@ -65,7 +68,9 @@ class RestoreTest {
         }
     }
 
-    /** The write has come back from a neighbour, so only its actor says whose it is, and a restored store has another. */
+    /**
+     * The write has come back from a neighbour, so only its actor says whose it is, and a restored store has another.
+     */
     @Test
     void an_eviction_after_a_restore_retains_the_former_stores_undelivered_write() {
         SimulatedPeer server = lab.peer(true);
@@ -93,7 +98,9 @@ class RestoreTest {
         assertThat(Lab.field(server, "cars", "own", "color")).isEqualTo("red");
     }
 
-    /** The other peer still has a half-open session with the former store, while the restored one is being backfilled. */
+    /**
+     * The other peer still has a half-open session with the former store, while the restored one is being backfilled.
+     */
     @Test
     void what_the_former_store_acknowledged_does_not_count_for_the_restored_one() {
         lab = Lab.slow(20_000);

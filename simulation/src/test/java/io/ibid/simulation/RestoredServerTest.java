@@ -176,7 +176,10 @@ class RestoredServerTest {
 
     // ---- delivering again
 
-    /** An idle time lets the till's token pass the backup. Without it, only the server's own token shows a silent rollback. */
+    /**
+     * An idle time lets the till's token pass the backup. Without it, only the server's own token shows a silent
+     * rollback.
+     */
     @ParameterizedTest
     @CsvSource({
         "true, 0, CURRENT",

@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A write that a neighbour brings back after an eviction is still the device's to deliver, under whichever actor the device made it. */
+/**
+ * A write that a neighbour brings back after an eviction is still the device's to deliver, under whichever actor the
+ * device made it.
+ */
 class ReturnedWriteTest {
     private static final String CARS = "SELECT * FROM cars";
 

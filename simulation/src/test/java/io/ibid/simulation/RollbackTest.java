@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store is rolled back without a sign, and writes before a remote peer can report that. Both of its histories must survive. */
+/**
+ * A store is rolled back without a sign, and writes before a remote peer can report that. Both of its histories must
+ * survive.
+ */
 class RollbackTest extends SessionFixture {
     private static final DocumentId ID = DocumentId.of(Value.of("order"));
     private static final long SETTLE_MS = 20_000;
@@ -61,7 +64,10 @@ class RollbackTest extends SessionFixture {
         assertBothHistories(111, device, server);
     }
 
-    /** The bystander's resume token is valid in both histories, so it takes the server's write before the rollback is found. */
+    /**
+     * The bystander's resume token is valid in both histories, so it takes the server's write before the rollback is
+     * found.
+     */
     @Test
     void a_server_has_passed_its_write_on_before_the_device_returns() {
         connect();
@@ -95,7 +101,10 @@ class RollbackTest extends SessionFixture {
         assertBothHistories(111, device, server, neighbour);
     }
 
-    /** With so many evictions, the device resumes without its token, and the server never learns that it was rolled back. */
+    /**
+     * With so many evictions, the device resumes without its token, and the server never learns that it was rolled
+     * back.
+     */
     @Test
     void the_lost_history_returns_from_a_device_that_shows_no_token() {
         try (Tuning.Scope few =
@@ -158,7 +167,10 @@ class RollbackTest extends SessionFixture {
         }
     }
 
-    /** The document comes back from an eviction in between, and counts every increment under whichever actor an opening draws. */
+    /**
+     * The document comes back from an eviction in between, and counts every increment under whichever actor an opening
+     * draws.
+     */
     @Test
     void restarts_add_no_more_than_a_share_of_actors_to_a_document() {
         try (Tuning.Scope small = Tuning.inForce()

@@ -38,7 +38,10 @@ class RuleTest {
                         || !Histories.rules().contains(rule.ablation()));
     }
 
-    /** The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is missing in it. */
+    /**
+     * The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is
+     * missing in it.
+     */
     @ParameterizedTest
     @MethodSource("rules")
     @Tag("long")
@@ -61,7 +64,9 @@ class RuleTest {
         assertThat(SimulationRuns.unseen(said)).isEmpty();
     }
 
-    /** One seed after the other: most rules are missed in the first runs, and those begun ahead would be for nothing. */
+    /**
+     * One seed after the other: most rules are missed in the first runs, and those begun ahead would be for nothing.
+     */
     private static SimulationRun.Report firstWrong(Rule rule) {
         for (long seed = 0; seed < SEEDS; seed++) {
             SimulationRun.Report report = SimulationRun.run(Bias.plan(seed, 0, rule.ablation(), rule.ablation()));

@@ -160,7 +160,9 @@ class ScopeTest extends SessionFixture {
         assertThat(has(friend, "c")).isTrue();
     }
 
-    /** The server's own change makes the device owe it the newer version, out of turn; only the scope keeps that away. */
+    /**
+     * The server's own change makes the device owe it the newer version, out of turn; only the scope keeps that away.
+     */
     @Test
     void a_scope_that_opens_lets_through_what_was_owed_and_kept_away() {
         star();
@@ -193,7 +195,9 @@ class ScopeTest extends SessionFixture {
         assertThat(has(friend, "c")).isTrue();
     }
 
-    /** The token's tag is as open as the scope is again; only what was skipped between tells that something is missing. */
+    /**
+     * The token's tag is as open as the scope is again; only what was skipped between tells that something is missing.
+     */
     @Test
     void a_scope_that_closes_and_opens_around_a_broken_link_loses_nothing() {
         star();

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A sync scope causes a warning only if it keeps a collection from a peer that has asked for it and has no other source. */
+/**
+ * A sync scope causes a warning only if it keeps a collection from a peer that has asked for it and has no other
+ * source.
+ */
 class ScopeWarningTest {
 
     @ParameterizedTest

@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Seeded runs in which devices write, change shops, crash, lose links, and have their logins expire or revoked. Every id and every value is a
- * planted secret, which no frame may carry to a device that has had no right to it since it was written.
+ * Seeded runs in which devices write, change shops, crash, lose links, and have their logins expire or revoked. Every
+ * id and every value is a planted secret, which no frame may carry to a device that has had no right to it since it was
+ * written.
  */
 @Tag("slow")
 class SecretsTest {
@@ -49,7 +50,9 @@ class SecretsTest {
     private final List<Secret> secrets = new ArrayList<>();
     private final List<String> ids = new ArrayList<>();
 
-    /** In seed 27, a device that has missed a revocation logs in again and meets the revoked device before the server. */
+    /**
+     * In seed 27, a device that has missed a revocation logs in again and meets the revoked device before the server.
+     */
     static IntStream seeds() {
         return Boolean.getBoolean("ibid.long") ? IntStream.rangeClosed(1, 200) : IntStream.of(1, 2, 3, 27);
     }

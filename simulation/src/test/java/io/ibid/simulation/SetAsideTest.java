@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A document that cannot sync stops only itself, is listed on both sides, and holds back the commit that is shown as synced. */
+/**
+ * A document that cannot sync stops only itself, is listed on both sides, and holds back the commit that is shown as
+ * synced.
+ */
 class SetAsideTest extends DegradationFixture {
     private static final DocumentKey SECRET = new DocumentKey("cars", DocumentId.of(Value.of("secret")));
 

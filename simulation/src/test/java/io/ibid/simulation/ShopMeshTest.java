@@ -21,7 +21,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole databases of several shops on one LAN and in one sync group, without a server. {@link ShopTopologyTest} has larger meshes. */
+/**
+ * Whole databases of several shops on one LAN and in one sync group, without a server. {@link ShopTopologyTest} has
+ * larger meshes.
+ */
 @Tag("slow")
 class ShopMeshTest {
 

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The links that the devices of many shops on one LAN choose, in whatever order they start. Each login may read the menu. */
+/**
+ * The links that the devices of many shops on one LAN choose, in whatever order they start. Each login may read the
+ * menu.
+ */
 @Tag("slow")
 class ShopTopologyTest {
 

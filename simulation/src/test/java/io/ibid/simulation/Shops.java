@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server and devices that have logged in for shops, with all frames on record. A shop's documents are the photos whose id starts with its
- * name and a slash.
+ * A server and devices that have logged in for shops, with all frames on record. A shop's documents are the photos
+ * whose id starts with its name and a slash.
  */
 final class Shops {
     final AttachmentLab attachments;
@@ -84,7 +84,9 @@ final class Shops {
         lab.run(100);
     }
 
-    /** The user is named like the device's address. Like a transport, closes the links that showed the earlier login. */
+    /**
+     * The user is named like the device's address. Like a transport, closes the links that showed the earlier login.
+     */
     void logIn(SimulatedPeer device, Permissions permissions, long expiresAtMs) {
         device.logIn(new Grant(device.address(), permissions, Value.Struct.EMPTY, false, wallMs(), expiresAtMs));
         if (device.process() != null) {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the end. */
+/**
+ * Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the
+ * end.
+ */
 class SimulationRunTest {
 
     /** Failing disks are what these runs are made of; their log would fill pages. */
@@ -68,7 +71,9 @@ class SimulationRunTest {
         assertThat(destroyedWrites).isPositive();
     }
 
-    /** In this storm a full disk refuses the mark that precedes a store's first write, and the unit is decided again. */
+    /**
+     * In this storm a full disk refuses the mark that precedes a store's first write, and the unit is decided again.
+     */
     @Test
     @Tag("slow")
     void a_unit_whose_first_write_has_failed_counts_no_causal_gap() {

@@ -85,7 +85,10 @@ class StalePeerTest extends SessionFixture {
         }
     }
 
-    /** The server's changes are too many to name, or the documents too many to compare, or the stale ones fill several pages. */
+    /**
+     * The server's changes are too many to name, or the documents too many to compare, or the stale ones fill several
+     * pages.
+     */
     @ParameterizedTest
     @CsvSource({
         "RECONCILIATION_WANTED, 0",

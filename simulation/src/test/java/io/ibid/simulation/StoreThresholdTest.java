@@ -83,7 +83,10 @@ class StoreThresholdTest {
         return install(Tuning.production().with(threshold, value));
     }
 
-    /** Every third seed has all thresholds of the store at their least value, so that coverage does not depend on lucky draws. */
+    /**
+     * Every third seed has all thresholds of the store at their least value, so that coverage does not depend on lucky
+     * draws.
+     */
     private static Tuning tiny(int seed) {
         Tuning tuning = Tuning.tiny(seed);
         if (seed % 3 == 1) {

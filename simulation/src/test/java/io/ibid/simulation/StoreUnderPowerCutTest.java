@@ -198,7 +198,9 @@ class StoreUnderPowerCutTest {
         }
     }
 
-    /** The failed commit may be there or not; if it is, it is whole, which the check and the transaction's shape tell. */
+    /**
+     * The failed commit may be there or not; if it is, it is whole, which the check and the transaction's shape tell.
+     */
     private static void reopenAfterUnknownOutcome(Lives lives) {
         lives.store.close();
         lives.disk = lives.disk.reopen();

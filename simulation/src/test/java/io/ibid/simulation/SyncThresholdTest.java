@@ -22,7 +22,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reaches both sides of every threshold of sync: the tunable ones in storms, and the limits in scenarios that expect them. */
+/**
+ * Reaches both sides of every threshold of sync: the tunable ones in storms, and the limits in scenarios that expect
+ * them.
+ */
 @Tag("slow")
 class SyncThresholdTest extends SessionFixture {
     private static final int STORMS = 100;
@@ -265,7 +268,10 @@ class SyncThresholdTest extends SessionFixture {
         assertThat(lag.get("documents")).isEqualTo(Value.of(5));
     }
 
-    /** Peers subscribe to more than the server allows. Each is rejected for a while, and served once it keeps to the limit. */
+    /**
+     * Peers subscribe to more than the server allows. Each is rejected for a while, and served once it keeps to the
+     * limit.
+     */
     private void penalties() {
         server = lab.peer(true);
         lab.start(server, List.of());
@@ -287,7 +293,9 @@ class SyncThresholdTest extends SessionFixture {
         assertThat(Lab.field(greedy.getFirst(), "cars", "c", "color")).isEqualTo("red");
     }
 
-    /** Forty documents entered a parked query, so each round of NEED names sixteen. The link breaks after some rounds. */
+    /**
+     * Forty documents entered a parked query, so each round of NEED names sixteen. The link breaks after some rounds.
+     */
     private void backfillInterruptedAfterNeeds(int rounds) {
         String red = CARS + " WHERE `cars`.`color` = 'red'";
         server = lab.peer(true);
@@ -315,7 +323,9 @@ class SyncThresholdTest extends SessionFixture {
         assertThat(lab.errors()).isEmpty();
     }
 
-    /** A peer that waits for the device's progressive initial sync is served once the server has been away for a minute. */
+    /**
+     * A peer that waits for the device's progressive initial sync is served once the server has been away for a minute.
+     */
     private void serverLeavesDuringProgressiveSync() {
         lab = Lab.showing(20_000);
         server = lab.peer(true);
@@ -380,7 +390,10 @@ class SyncThresholdTest extends SessionFixture {
         assertThat(Lab.knows(device, "cars", "id-100000")).isTrue();
     }
 
-    /** Over links that are at times half a second late, digests overtake their changes, and receivers learn to wait longer. */
+    /**
+     * Over links that are at times half a second late, digests overtake their changes, and receivers learn to wait
+     * longer.
+     */
     private void eagerLinkIsLate() {
         lab = Lab.distant();
         List<SimulatedPeer> mesh = new ArrayList<>();

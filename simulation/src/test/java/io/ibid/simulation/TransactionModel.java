@@ -38,8 +38,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Random transactions on a store, compared with a plain map after each statement and each commit. Document sizes are skewed, statements
- * fail halfway, transactions are abandoned, an index comes and goes, and the power fails at any write.
+ * Random transactions on a store, compared with a plain map after each statement and each commit. Document sizes are
+ * skewed, statements fail halfway, transactions are abandoned, an index comes and goes, and the power fails at any
+ * write.
  */
 final class TransactionModel {
     private static final int IDS = 40;

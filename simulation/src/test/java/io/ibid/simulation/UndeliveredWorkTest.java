@@ -42,7 +42,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a till has written stays until it is delivered or given up, through refusals, narrower logins and changes of user. */
+/**
+ * What a till has written stays until it is delivered or given up, through refusals, narrower logins and changes of
+ * user.
+ */
 class UndeliveredWorkTest {
     private static final Permissions READ_ONLY = SimulatedAuthority.permit(PHOTOS, "true", "false");
 

@@ -323,7 +323,10 @@ class UnsyncedEvictionTest extends SessionFixture {
         assertThat(retained(device)).isZero();
     }
 
-    /** The eviction was confirmed before the neighbour took the copies, and the link breaks before the device hears that it has. */
+    /**
+     * The eviction was confirmed before the neighbour took the copies, and the link breaks before the device hears that
+     * it has.
+     */
     @Test
     void subscribed_documents_return_from_a_neighbour_that_took_their_copies_and_then_unsubscribed() {
         List<String> ids = IntStream.range(0, 30).mapToObj(i -> "order-" + i).toList();

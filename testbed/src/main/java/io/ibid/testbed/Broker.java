@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One Kafka broker, which is also a controller. Its folder holds {@code data}, {@code pid}, its configuration and its logs. */
+/**
+ * One Kafka broker, which is also a controller. Its folder holds {@code data}, {@code pid}, its configuration and its
+ * logs.
+ */
 public final class Broker extends ChildProcess {
     /** How long the brokers of a killed parent may take to free their ports. */
     private static final Duration PORT_TIMEOUT = Duration.ofSeconds(5);

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A JVM that can be killed, paused, and started again on the same folder and ports. It never outlives this JVM. Thread-safe. */
+/**
+ * A JVM that can be killed, paused, and started again on the same folder and ports. It never outlives this JVM.
+ * Thread-safe.
+ */
 public abstract class ChildProcess {
     /** Only a standstill takes this long, even on a busy machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);

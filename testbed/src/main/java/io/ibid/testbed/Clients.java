@@ -18,7 +18,8 @@ public final class Clients implements AutoCloseable {
     /**
      * Starts one client for each server.
      *
-     * @param request sends one request; a rejected request or an exception ends its client, and becomes one of the {@link #failures}
+     * @param request sends one request; a rejected request or an exception ends its client, and becomes one of the
+     *     {@link #failures}
      */
     public void start(List<IbidProcess> servers, Duration pause, Function<IbidProcess, Reply> request) {
         for (IbidProcess server : servers) {

@@ -40,7 +40,8 @@ public final class IbidProcess extends ChildProcess {
 
     /**
      * @param parent gets the data folder {@code name} and the file {@code name.log}
-     * @param arguments the command and its options, apart from {@code --data}, {@code --http}, {@code --api-key} and the name
+     * @param arguments the command and its options, apart from {@code --data}, {@code --http}, {@code --api-key} and
+     *     the name
      */
     IbidProcess(String name, Path parent, String apiKey, List<String> javaOptions, List<String> arguments) {
         super(name, parent.resolve(name + ".log"));

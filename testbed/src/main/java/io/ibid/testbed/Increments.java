@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Writes that reveal whether each of them was lost, repeated, or applied although it was refused. Each write increments two counters of a
- * document: one that no other write touches, and the document's {@code total}. Thread-safe.
+ * Writes that reveal whether each of them was lost, repeated, or applied although it was refused. Each write increments
+ * two counters of a document: one that no other write touches, and the document's {@code total}. Thread-safe.
  */
 public final class Increments {
     private static final int WRITES_PER_DOCUMENT = 32;

@@ -28,7 +28,8 @@ public record KafkaJars(String classPath) {
     }
 
     /**
-     * Returns the jars of the release in {@code IBID_KAFKA_HOME}, or else those in Maven's repository, which Maven fetches on first use.
+     * Returns the jars of the release in {@code IBID_KAFKA_HOME}, or else those in Maven's repository, which Maven
+     * fetches on first use.
      *
      * @param notices is told before a download
      */

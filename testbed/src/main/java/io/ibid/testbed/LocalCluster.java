@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Servers of one cluster as processes on loopback, with a key and an object store in one folder. The brokers are the caller's. */
+/**
+ * Servers of one cluster as processes on loopback, with a key and an object store in one folder. The brokers are the
+ * caller's.
+ */
 public final class LocalCluster implements AutoCloseable {
     public static final String MAIN_DATABASE = "demo";
 

@@ -19,7 +19,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka brokers on loopback, each in a JVM of its own. Started again on the same folder, they have the same ports and data. */
+/**
+ * Kafka brokers on loopback, each in a JVM of its own. Started again on the same folder, they have the same ports and
+ * data.
+ */
 public final class LocalKafka implements AutoCloseable {
     public static final int BROKERS_MAX = 9;
 
@@ -38,7 +41,9 @@ public final class LocalKafka implements AutoCloseable {
         return open(folder, brokers, null, KafkaJars.find()).start();
     }
 
-    /** As {@link #start(Path, int)}, on another address of this network namespace. The brokers have no authentication. */
+    /**
+     * As {@link #start(Path, int)}, on another address of this network namespace. The brokers have no authentication.
+     */
     public static LocalKafka startOn(String host, Path folder, int brokers) {
         return open(host, folder, brokers, null, KafkaJars.find()).start();
     }
@@ -114,7 +119,10 @@ public final class LocalKafka implements AutoCloseable {
         return brokers;
     }
 
-    /** Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an error. */
+    /**
+     * Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an
+     * error.
+     */
     public List<String> underReplicatedPartitions() {
         // Kafka's own timeouts would wait for a paused broker for half a minute.
         Map<String, Object> settings = Map.of(

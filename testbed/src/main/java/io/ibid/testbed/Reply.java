@@ -15,7 +15,10 @@ public record Reply(Outcome outcome, int status, String body) {
     public enum Outcome {
         /** It is durable. */
         ACKNOWLEDGED,
-        /** It never takes effect: the connection was refused, the status was 503 with {@code Retry-After}, or a pause used up its time (408). */
+        /**
+         * It never takes effect: the connection was refused, the status was 503 with {@code Retry-After}, or a pause
+         * used up its time (408).
+         */
         REFUSED,
         /** It takes effect once or never. */
         UNKNOWN,

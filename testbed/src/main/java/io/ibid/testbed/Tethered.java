@@ -6,11 +6,15 @@ import java.io.PrintStream;
 import java.util.Arrays;
 
 /**
- * Runs a main class in a child JVM, and ends that JVM when its parent ends, even by {@code kill -9}: the parent holds the other end of
- * stdin. This class is copied alone onto a broker's class path, so it uses nothing but the JDK and has no nested classes.
+ * Runs a main class in a child JVM, and ends that JVM when its parent ends, even by {@code kill -9}: the parent holds
+ * the other end of stdin. This class is copied alone onto a broker's class path, so it uses nothing but the JDK and has
+ * no nested classes.
  */
 final class Tethered {
-    /** Names a broker's configuration file. If it is set, the broker's folder is formatted first, which saves a second JVM. */
+    /**
+     * Names a broker's configuration file. If it is set, the broker's folder is formatted first, which saves a second
+     * JVM.
+     */
     static final String FORMAT = "ibid.kafka.format";
 
     static final String CLUSTER_ID = "ibid.kafka.cluster";

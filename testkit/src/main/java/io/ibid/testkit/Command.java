@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * A program that a test starts. Its stderr joins its stdout, unless the test sends it elsewhere. A process that still runs when the JVM of
- * the tests exits is killed.
+ * A program that a test starts. Its stderr joins its stdout, unless the test sends it elsewhere. A process that still
+ * runs when the JVM of the tests exits is killed.
  */
 public final class Command {
     public static final Path JDK = Path.of(System.getProperty("java.home"));
@@ -49,7 +49,9 @@ public final class Command {
         return of("sh", "-c", script);
     }
 
-    /** The Java of the tests, with these options, and with their permissions for native code, which differ between JDKs. */
+    /**
+     * The Java of the tests, with these options, and with their permissions for native code, which differ between JDKs.
+     */
     public static Command java(String... options) {
         Stream<String> permissions = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.startsWith("--"));

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Chooses a loopback port that a test binds later, binds again after a restart, or needs to stay closed. A released ephemeral port will not
- * do, because the system may give it to any other socket meanwhile. Thread-safe.
+ * Chooses a loopback port that a test binds later, binds again after a restart, or needs to stay closed. A released
+ * ephemeral port will not do, because the system may give it to any other socket meanwhile. Thread-safe.
  */
 public final class FreePort {
     private static final int FIRST = 11_000;

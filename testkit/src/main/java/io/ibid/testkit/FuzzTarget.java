@@ -11,14 +11,17 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A parser of untrusted bytes. A test class that implements this gets two tests: the default suite runs the seeds, and {@code --long} lets
- * {@link Jazzer} mutate them. Keep each finding as a plain test in that class.
+ * A parser of untrusted bytes. A test class that implements this gets two tests: the default suite runs the seeds, and
+ * {@code --long} lets {@link Jazzer} mutate them. Keep each finding as a plain test in that class.
  */
 public interface FuzzTarget {
     /** Inputs that our own code has written. */
     List<byte[]> seeds() throws Exception;
 
-    /** Returns whether the input is valid, and false if the parser rejects it as it promises. Whatever this throws is a finding. */
+    /**
+     * Returns whether the input is valid, and false if the parser rejects it as it promises. Whatever this throws is a
+     * finding.
+     */
     boolean accepts(byte[] input) throws Exception;
 
     @Test

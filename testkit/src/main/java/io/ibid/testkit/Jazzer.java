@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs Jazzer, the coverage-guided fuzzer, on a {@link FuzzTarget}. It gets a process of its own, because it instruments classes as they
- * load, and ends the JVM at a finding. An exception, an input that exhausts the heap, and one that takes too long are findings.
+ * Runs Jazzer, the coverage-guided fuzzer, on a {@link FuzzTarget}. It gets a process of its own, because it
+ * instruments classes as they load, and ends the JVM at a finding. An exception, an input that exhausts the heap, and
+ * one that takes too long are findings.
  */
 public final class Jazzer {
     /** Processor time, so that a busy machine fuzzes as much as an idle one. */

@@ -20,7 +20,10 @@ import java.util.zip.ZipInputStream;
 public final class Planted {
     private Planted() {}
 
-    /** The files at or below {@code root} whose name or content has one of the ASCII strings. Looks inside ZIP and gzip files. */
+    /**
+     * The files at or below {@code root} whose name or content has one of the ASCII strings. Looks inside ZIP and gzip
+     * files.
+     */
     public static List<String> filesWith(Path root, String... strings) {
         File[] children = root.toFile().listFiles();
         if (children != null) {

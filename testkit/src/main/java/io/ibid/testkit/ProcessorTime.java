@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ThrowingRunnable;
 
-/** Bounds the cost of a computation. Unlike the wall clock, the processor time of a thread does not grow on a busy machine. */
+/**
+ * Bounds the cost of a computation. Unlike the wall clock, the processor time of a thread does not grow on a busy
+ * machine.
+ */
 public final class ProcessorTime {
     private ProcessorTime() {}
 

@@ -21,7 +21,10 @@ public final class Programs {
 
     private Programs() {}
 
-    /** Returns the program's path. Where it is missing, the calling test is skipped, and in continuous integration it fails. */
+    /**
+     * Returns the program's path. Where it is missing, the calling test is skipped, and in continuous integration it
+     * fails.
+     */
     public static Path require(String name) {
         return require(name, onPath(name).findFirst());
     }
@@ -39,7 +42,10 @@ public final class Programs {
         return require("node22", Optional.empty());
     }
 
-    /** Returns the oldest {@code node} that the npm package claims, from {@code IBID_OLDEST_NODE}. Skips or fails as {@link #require} does. */
+    /**
+     * Returns the oldest {@code node} that the npm package claims, from {@code IBID_OLDEST_NODE}. Skips or fails as
+     * {@link #require} does.
+     */
     public static Path requireOldestNode() {
         Path node = Path.of(System.getenv().getOrDefault("IBID_OLDEST_NODE", "/opt/node-22.12/bin/node"));
         return require("node-22.12", Optional.of(node).filter(Files::isExecutable));
@@ -53,7 +59,10 @@ public final class Programs {
                 .filter(Files::isExecutable);
     }
 
-    /** Returns the home of a JDK 17, from {@code JAVA_HOME_17} or the usual folders. Skips or fails as {@link #require} does. */
+    /**
+     * Returns the home of a JDK 17, from {@code JAVA_HOME_17} or the usual folders. Skips or fails as {@link #require}
+     * does.
+     */
     public static Path requireJdk17() {
         String home = System.getProperty("user.home");
         Stream<Path> installed = Stream.of(

@@ -11,12 +11,16 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * Waits for something that must happen. The condition is checked at once, on the calling thread, and an exception from it ends the wait.
+ * Waits for something that must happen. The condition is checked at once, on the calling thread, and an exception from
+ * it ends the wait.
  *
  * <p>To show that something does not happen, wait for the rejection or for a later event, and then assert.
  */
 public final class Wait {
-    /** The deadline of every such wait, also for futures, queues and latches. Only a standstill takes this long, even on a busy machine. */
+    /**
+     * The deadline of every such wait, also for futures, queues and latches. Only a standstill takes this long, even on
+     * a busy machine.
+     */
     public static final long LIMIT_SECONDS = 300;
 
     public static final Duration LIMIT = Duration.ofSeconds(LIMIT_SECONDS);
@@ -94,7 +98,9 @@ public final class Wait {
         }
     }
 
-    /** The pauses double from 1 ms. Other threads keep their handler of uncaught exceptions, and no thread is started. */
+    /**
+     * The pauses double from 1 ms. Other threads keep their handler of uncaught exceptions, and no thread is started.
+     */
     private ConditionFactory factory() {
         return Awaitility.await()
                 .pollInSameThread()

@@ -1,4 +1,7 @@
-/** How the tests of every module wait, start processes and fuzz parsers. This module depends on no other, and only tests depend on it. */
+/**
+ * How the tests of every module wait, start processes and fuzz parsers. This module depends on no other, and only tests
+ * depend on it.
+ */
 @NullMarked
 package io.ibid.testkit;
 

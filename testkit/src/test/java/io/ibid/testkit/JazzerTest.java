@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JazzerTest {
-    /** Random changes of the seed would take years to reach the defect. Private, so that its inherited tests do not run. */
+    /**
+     * Random changes of the seed would take years to reach the defect. Private, so that its inherited tests do not run.
+     */
     private static final class Defective implements FuzzTarget {
         @Override
         public List<byte[]> seeds() {

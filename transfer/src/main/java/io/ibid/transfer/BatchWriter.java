@@ -27,8 +27,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Writes the entries of a file to a database. Documents go in batches. A batch is one transaction, or in an archive one for each set of type
- * declarations, because declarations belong to the statement. Closing it withdraws the attachments whose documents were not written.
+ * Writes the entries of a file to a database. Documents go in batches. A batch is one transaction, or in an archive one
+ * for each set of type declarations, because declarations belong to the statement. Closing it withdraws the attachments
+ * whose documents were not written.
  */
 final class BatchWriter implements AutoCloseable {
     /** The place in a statement that the user has never seen, with which the database's messages end. */

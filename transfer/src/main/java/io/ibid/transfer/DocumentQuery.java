@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of a collection that meet a condition. Servers limit how long an answer is: documents that are too many for one come in
- * parts, in the order of their ids, and each part is of a moment of its own.
+ * The documents of a collection that meet a condition. Servers limit how long an answer is: documents that are too many
+ * for one come in parts, in the order of their ids, and each part is of a moment of its own.
  */
 final class DocumentQuery implements AutoCloseable {
     private static final Pattern REFUSAL =

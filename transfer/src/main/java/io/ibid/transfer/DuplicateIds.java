@@ -31,8 +31,9 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Finds an id that a file has twice, in bounded memory. It sorts 64-bit hashes of the ids, with an external merge sort when there are many.
- * Only if two hashes are equal is the file read again, to compare the ids themselves and to learn their lines.
+ * Finds an id that a file has twice, in bounded memory. It sorts 64-bit hashes of the ids, with an external merge sort
+ * when there are many. Only if two hashes are equal is the file read again, to compare the ids themselves and to learn
+ * their lines.
  */
 final class DuplicateIds implements AutoCloseable {
     private final long[] hashes = new long[IMPORT_SORTED_IDS.intValue()];

@@ -14,10 +14,15 @@ public enum ExportFormat {
     CSV,
     /** The same with tabs. */
     TSV,
-    /** An archive: the only format that keeps types, attachments and indexes, and the only one for several collections. */
+    /**
+     * An archive: the only format that keeps types, attachments and indexes, and the only one for several collections.
+     */
     IBID;
 
-    /** The format that a file's name says. Any other name gets JSON lines: plain ones for a collection, an archive for a database. */
+    /**
+     * The format that a file's name says. Any other name gets JSON lines: plain ones for a collection, an archive for a
+     * database.
+     */
     public static ExportFormat of(Path file, boolean isWholeDatabase) {
         FileName name = FileName.of(file);
         if (name.isSpreadsheet()) {

@@ -32,7 +32,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Exports a collection or a database. Each collection is as of one moment, where {@link DocumentQuery} can have it so. One use. */
+/**
+ * Exports a collection or a database. Each collection is as of one moment, where {@link DocumentQuery} can have it so.
+ * One use.
+ */
 public final class Exporter {
     private final DatabaseClient client;
     private final @Nullable String collection;
@@ -155,7 +158,9 @@ public final class Exporter {
         archive.finish();
     }
 
-    /** A collection may have an index before it has a document. The diagnostics of devices are no part of an archive. */
+    /**
+     * A collection may have an index before it has a document. The diagnostics of devices are no part of an archive.
+     */
     private List<String> allCollections(List<Value.Struct> indexes) {
         SortedSet<String> names = new TreeSet<>();
         rows("SELECT name FROM system:collections", Value.Struct.EMPTY).forEach(row -> names.add(text(row, "name")));
@@ -221,14 +226,20 @@ public final class Exporter {
         }
     }
 
-    /** An export of nothing is more likely a mistyped name than an empty collection, and would be missed when it is needed. */
+    /**
+     * An export of nothing is more likely a mistyped name than an empty collection, and would be missed when it is
+     * needed.
+     */
     private void requireCollection() {
         if (documents == 0 && collection != null && !exists(collection) && !exists("default:" + collection)) {
             throw CommandFailure.failure("there is no collection " + collection);
         }
     }
 
-    /** A collection as it stands in a statement. Earlier releases stored collections whose names begin with {@code system:}. */
+    /**
+     * A collection as it stands in a statement. Earlier releases stored collections whose names begin with
+     * {@code system:}.
+     */
     private String reference(String name) {
         boolean isSystem = name.equals(collection) && name.startsWith(Names.SYSTEM) && !exists("default:" + name);
         return isSystem ? Names.typed(name) : Names.quoted(name);

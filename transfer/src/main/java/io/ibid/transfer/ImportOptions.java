@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * What the user has said about an import.
  *
  * @param collection where the documents go; only an archive can do without
- * @param idField the column or field whose value becomes the {@code _id}; null to use {@code _id} itself, or to generate ids
+ * @param idField the column or field whose value becomes the {@code _id}; null to use {@code _id} itself, or to
+ *     generate ids
  * @param encoding null to detect it
  */
 public record ImportOptions(

@@ -53,7 +53,8 @@ public final class Importer {
     /**
      * Imports the file.
      *
-     * @param database gives the same client each time; not asked while the file may still turn out to be broken, except for its limits
+     * @param database gives the same client each time; not asked while the file may still turn out to be broken, except
+     *     for its limits
      * @return what was done, as a sentence
      * @throws CommandFailure naming the line of what was refused, and how much was imported before
      */
@@ -73,7 +74,9 @@ public final class Importer {
         }
     }
 
-    /** Validates the file without a database; returns the lines that tell what was detected, with the first documents. */
+    /**
+     * Validates the file without a database; returns the lines that tell what was detected, with the first documents.
+     */
     public List<String> dryRun() {
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             Validation validation = new Validation(file, warnings, Optional::empty);

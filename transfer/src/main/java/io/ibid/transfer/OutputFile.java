@@ -23,8 +23,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file to export to. A regular file gets its name only at {@link #commit}, so that half an export never looks like a whole one. Links are
- * followed; pipes and devices are written to as they are.
+ * A file to export to. A regular file gets its name only at {@link #commit}, so that half an export never looks like a
+ * whole one. Links are followed; pipes and devices are written to as they are.
  */
 final class OutputFile implements AutoCloseable {
     private final Path target;

@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import picocli.CommandLine;
 
-/** Gives a server the formats of {@code import} and {@code export}. A request's query parameters are the options of these commands. */
+/**
+ * Gives a server the formats of {@code import} and {@code export}. A request's query parameters are the options of
+ * these commands.
+ */
 public final class ServedFileFormats implements FileFormats {
     @Override
     public List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer) {

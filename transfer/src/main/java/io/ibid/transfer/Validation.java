@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole file and refuses what the database would refuse, so that a broken file is not imported in part. One use. */
+/**
+ * Reads a whole file and refuses what the database would refuse, so that a broken file is not imported in part. One
+ * use.
+ */
 final class Validation {
     private static final int PREVIEW_DOCUMENTS = 5;
     private static final int PREVIEW_CHARACTERS = 500;
@@ -45,7 +48,10 @@ final class Validation {
     private @Nullable Long firstLineWithoutId;
     private Entry.@Nullable Attachment largestAttachment;
 
-    /** @param database asked only about an entry beyond the standard limits, until the file has proved sound; empty in a dry run */
+    /**
+     * @param database asked only about an entry beyond the standard limits, until the file has proved sound; empty in a
+     *     dry run
+     */
     Validation(InputFile file, Warnings warnings, Supplier<Optional<DatabaseClient>> database) {
         this.file = file;
         this.warnings = warnings;
@@ -128,7 +134,10 @@ final class Validation {
         }
     }
 
-    /** Names a field that looks like the id: one with a usual name, or {@code order_id} in the collection {@code orders}. */
+    /**
+     * Names a field that looks like the id: one with a usual name, or {@code order_id} in the collection
+     * {@code orders}.
+     */
     private void warnOfUnusedId(Entry.Document document) {
         Value.Struct fields = document.content().fields();
         String collection = comparable(document.collection());

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The files of an import, as far as they are validated before the first write: archives, and the JSON and CSV that they can turn into. */
+/**
+ * The files of an import, as far as they are validated before the first write: archives, and the JSON and CSV that they
+ * can turn into.
+ */
 class ArchiveJazzerTest implements FuzzTarget {
     @Override
     public List<byte[]> seeds() throws IOException {

@@ -137,7 +137,9 @@ public final class Engine {
         });
     }
 
-    /** A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted. */
+    /**
+     * A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted.
+     */
     private void stopWrites(Throwable cause) {
         if (!database.readFailures().recoverFrom(cause)) {
             LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A listener with certificates that openssl has written, as curl, {@code openssl s_client} and our own commands see it. */
+/**
+ * A listener with certificates that openssl has written, as curl, {@code openssl s_client} and our own commands see it.
+ */
 @Tag("slow")
 class HttpsTest {
     private static final String KEY = "0123456789abcdef";

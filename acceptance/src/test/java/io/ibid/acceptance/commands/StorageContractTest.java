@@ -13,7 +13,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The storage of production does what the simulator relies on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
+/**
+ * The storage of production does what the simulator relies on. Peers and the simulation know nothing of each other, and
+ * are built and tested at the same time.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)

@@ -31,8 +31,8 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /**
- * A headless Chromium that is used as a person would use it. Every lookup waits for its element. An uncaught error, a violation of the
- * Content-Security-Policy or a missing file of the console fails the test.
+ * A headless Chromium that is used as a person would use it. Every lookup waits for its element. An uncaught error, a
+ * violation of the Content-Security-Policy or a missing file of the console fails the test.
  */
 final class ConsoleBrowser implements AutoCloseable {
     /** Text that runs or loads something, and so fails the test, if a view takes it for markup. */
@@ -47,7 +47,10 @@ final class ConsoleBrowser implements AutoCloseable {
     private static final Pattern FAILED_API_REQUEST =
             Pattern.compile("(?!\\S*/console/)http://127\\.0\\.0\\.1\\S* - Failed to load resource.*");
 
-    /** Held, because the level is lost with the logger. Selenium warns that it has no typed DevTools classes, which we do not use. */
+    /**
+     * Held, because the level is lost with the logger. Selenium warns that it has no typed DevTools classes, which we
+     * do not use.
+     */
     private static final Logger SELENIUM_LOG = Logger.getLogger("org.openqa.selenium");
 
     /** Finds a visible element by its text or label, in the open dialog if there is one. */
@@ -73,7 +76,10 @@ final class ConsoleBrowser implements AutoCloseable {
     private final ChromeDriver driver;
     private final Path downloads;
 
-    /** Both programs are named, so Selenium downloads nothing. The browser resolves no host name, so it reaches only 127.0.0.1. */
+    /**
+     * Both programs are named, so Selenium downloads nothing. The browser resolves no host name, so it reaches only
+     * 127.0.0.1.
+     */
     ConsoleBrowser(Path folder) {
         SELENIUM_LOG.setLevel(Level.SEVERE);
         downloads = folder.resolve("downloads");
@@ -187,7 +193,9 @@ final class ConsoleBrowser implements AutoCloseable {
         await("the end of " + selector, () -> findAll(selector).isEmpty());
     }
 
-    /** Waits until the probe returns neither null nor false. It is tried again when its element was replaced or covered. */
+    /**
+     * Waits until the probe returns neither null nor false. It is tried again when its element was replaced or covered.
+     */
     <T> T await(String what, Supplier<T> probe) {
         long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         RuntimeException lastFailure = null;
@@ -206,12 +214,17 @@ final class ConsoleBrowser implements AutoCloseable {
         throw new AssertionError("Waited in vain for " + what + ". The page shows:\n" + text(), lastFailure);
     }
 
-    /** Runs the body of an async function in the page. There, {@code await load('api.js')} returns a module of the console. */
+    /**
+     * Runs the body of an async function in the page. There, {@code await load('api.js')} returns a module of the
+     * console.
+     */
     Object script(String body, Object... arguments) {
         return driver.executeScript(LOAD_MODULE + "return (async () => {" + body + "\n})()", arguments);
     }
 
-    /** Waits for a finished download whose name matches the pattern. The caller deletes it if the name may come again. */
+    /**
+     * Waits for a finished download whose name matches the pattern. The caller deletes it if the name may come again.
+     */
     Path awaitDownload(String namePattern) {
         return await("the download " + namePattern, () -> {
             String[] names = downloads
@@ -234,7 +247,10 @@ final class ConsoleBrowser implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    /** Fails if axe-core has a serious or critical finding. Only colours differ in the dark theme, so only contrast is checked there again. */
+    /**
+     * Fails if axe-core has a serious or critical finding. Only colours differ in the dark theme, so only contrast is
+     * checked there again.
+     */
     void assertAccessible() {
         if (script("return window.axe === undefined").equals(true)) {
             driver.executeScript(axeSource());

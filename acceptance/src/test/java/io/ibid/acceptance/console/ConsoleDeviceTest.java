@@ -27,7 +27,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WebElement;
 
-/** The page of a device that has logged in with narrow permissions. The last tests stop the device and then the server. */
+/**
+ * The page of a device that has logged in with narrow permissions. The last tests stop the device and then the server.
+ */
 @InBrowser
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleDeviceTest {

@@ -6,11 +6,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A graph of 500 devices. They are not real: the page's {@code fetch} answers {@code GET /api/v5/mesh} with a generated response. */
+/**
+ * A graph of 500 devices. They are not real: the page's {@code fetch} answers {@code GET /api/v5/mesh} with a generated
+ * response.
+ */
 @InBrowser
 @Tag("long")
 class ConsoleLargeMeshTest {
-    /** Fifty shops of ten devices in a ring, two of them linked to the server. Every link to the server carries traffic. */
+    /**
+     * Fifty shops of ten devices in a ring, two of them linked to the server. Every link to the server carries traffic.
+     */
     private static final String GENERATE_MESH = """
             const node = (peerKey, role, status) => ({ peerKey, deviceName: peerKey, role, status, peerMetadata: {}, identityServiceMetadata: {} });
             window.polls = 0;

@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@code lint.js} over the console's modules, and over one with planted faults, which shows that the linter works. */
+/**
+ * Runs {@code lint.js} over the console's modules, and over one with planted faults, which shows that the linter works.
+ */
 @InBrowser
 class ConsoleLintTest {
     private static final Path SOURCES = Path.of("../server/src/main/resources/io/ibid/server/console");

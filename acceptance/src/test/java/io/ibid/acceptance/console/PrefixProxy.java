@@ -16,7 +16,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A reverse proxy that serves a process under {@code /ibid/}, records the URLs that it is asked for, and can be stopped and started again. */
+/**
+ * A reverse proxy that serves a process under {@code /ibid/}, records the URLs that it is asked for, and can be stopped
+ * and started again.
+ */
 final class PrefixProxy implements AutoCloseable {
     private static final String PREFIX = "/ibid/";
 

@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One database of a running process, and a key for it: what a console is opened on, and what a test prepares and checks over HTTP.
+ * One database of a running process, and a key for it: what a console is opened on, and what a test prepares and checks
+ * over HTTP.
  *
  * @param url of the console's page, with a slash at the end
  */
@@ -27,7 +28,9 @@ record Site(Child process, URI url, String key) {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** Starts {@code serve} or {@code peer} with its data in the folder and with the operator key. The caller closes it. */
+    /**
+     * Starts {@code serve} or {@code peer} with its data in the folder and with the operator key. The caller closes it.
+     */
     static Child start(Path folder, String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.addAll(List.of("--data", folder.resolve("data").toString(), "--api-key", Child.API_KEY));

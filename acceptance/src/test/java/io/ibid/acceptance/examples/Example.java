@@ -32,7 +32,10 @@ final class Example implements AutoCloseable {
         this.out = out;
     }
 
-    /** What the launcher makes of {@code ./ibid example NAME ARGUMENTS}. It finds the classes by its {@link #ENVIRONMENT}. */
+    /**
+     * What the launcher makes of {@code ./ibid example NAME ARGUMENTS}. It finds the classes by its
+     * {@link #ENVIRONMENT}.
+     */
     static List<String> java(Path examples, String command) {
         String[] words = command.split(" ");
         String name = words[2];

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ. {@code GettingStartedTest} follows the first page. */
+/**
+ * Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ.
+ * {@code GettingStartedTest} follows the first page.
+ */
 @Tag("slow")
 final class GuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "guide");

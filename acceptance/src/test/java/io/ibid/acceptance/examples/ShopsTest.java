@@ -38,8 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The shop chain from end to end: the webhook and the server as the example's page starts them, and devices on the SDK. Secrets are random,
- * so compression leaves them readable, and each search for one also finds a secret that belongs there.
+ * The shop chain from end to end: the webhook and the server as the example's page starts them, and devices on the SDK.
+ * Secrets are random, so compression leaves them readable, and each search for one also finds a secret that belongs
+ * there.
  */
 @Tag("slow")
 final class ShopsTest {

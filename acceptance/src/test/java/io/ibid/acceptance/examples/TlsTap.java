@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.SocketFactory;
 
-/** Forwards plain connections on loopback to a TLS server, and records what the server sends. Closing it cuts its clients off. */
+/**
+ * Forwards plain connections on loopback to a TLS server, and records what the server sends. Closing it cuts its
+ * clients off.
+ */
 final class TlsTap implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();

@@ -52,8 +52,8 @@ final class Tmux implements AutoCloseable {
     }
 
     /**
-     * Opens a terminal for a command, which finds the environment that the first one was given. A shell outlives its Ctrl-C and
-     * shows its exit code: tmux 3.3 does not always notice the end of a program itself.
+     * Opens a terminal for a command, which finds the environment that the first one was given. A shell outlives its
+     * Ctrl-C and shows its exit code: tmux 3.3 does not always notice the end of a program itself.
      */
     Screen open(String name, List<String> command, Map<String, String> environment)
             throws IOException, InterruptedException {

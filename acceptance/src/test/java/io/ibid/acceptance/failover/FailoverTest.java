@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each test runs all {@link Workloads} on a cluster of its own. A failed test leaves the logs of all processes in its folder. */
+/**
+ * Each test runs all {@link Workloads} on a cluster of its own. A failed test leaves the logs of all processes in its
+ * folder.
+ */
 @Tag("slow")
 class FailoverTest {
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
@@ -241,7 +244,10 @@ class FailoverTest {
         report(workloads.toString());
     }
 
-    /** Returns the bytes that the device has received for it. They are random, so compression cannot hide a second download. */
+    /**
+     * Returns the bytes that the device has received for it. They are random, so compression cannot hide a second
+     * download.
+     */
     private long downloadCatalog() {
         SplittableRandom random = new SplittableRandom(1);
         List<Value> documents = IntStream.range(0, CATALOG_DOCUMENTS)

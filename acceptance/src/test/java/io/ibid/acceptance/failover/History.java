@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The operations on one register, and a check that they are linearizable. Every write has a value of its own, and then the check needs no
- * search (the zone test of Gibbons and Korach).
+ * The operations on one register, and a check that they are linearizable. Every write has a value of its own, and then
+ * the check needs no search (the zone test of Gibbons and Korach).
  *
- * <p>A write and the reads of its value form a group. If an operation of the group ends before another one starts, the register must hold
- * the value from the group's earliest end to its latest start. Otherwise the whole group can take effect at one instant, anywhere from the
- * latest start to the earliest end. A history is linearizable exactly if no read ends before its write starts, no two values must be held
- * at once, and each instantaneous group has an instant at which no other value must be held.
+ * <p>A write and the reads of its value form a group. If an operation of the group ends before another one starts, the
+ * register must hold the value from the group's earliest end to its latest start. Otherwise the whole group can take
+ * effect at one instant, anywhere from the latest start to the earliest end. A history is linearizable exactly if no
+ * read ends before its write starts, no two values must be held at once, and each instantaneous group has an instant at
+ * which no other value must be held.
  */
 final class History {
     /** The end of a write whose outcome is unknown: it may take effect at any later time, or never. */

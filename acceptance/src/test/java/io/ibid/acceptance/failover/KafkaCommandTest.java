@@ -80,7 +80,9 @@ class KafkaCommandTest {
         assertThat(resized.err()).contains("was created with --brokers 1");
     }
 
-    /** An orphan may stay in the process table, so its socket tells when it has ended. A timeout is no SocketException. */
+    /**
+     * An orphan may stay in the process table, so its socket tells when it has ended. A timeout is no SocketException.
+     */
     private static void awaitEnd(Socket socket) throws IOException {
         try {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The process of {@link PartitionTest} that has the brokers and the clients. It drops packets in the namespaces of the servers, while clients
- * keep reaching all of them. Each partition lasts until it has shown its effect.
+ * The process of {@link PartitionTest} that has the brokers and the clients. It drops packets in the namespaces of the
+ * servers, while clients keep reaching all of them. Each partition lasts until it has shown its effect.
  */
 final class Partitions {
     static final String BROKERS = "10.9.0.1";
@@ -50,7 +50,10 @@ final class Partitions {
         this.register = new Register(cluster);
     }
 
-    /** The arguments are a folder, the path of nft, and for each server the lines of the command that enters its namespace. */
+    /**
+     * The arguments are a folder, the path of nft, and for each server the lines of the command that enters its
+     * namespace.
+     */
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[0]);
         List<List<String>> entries = Stream.of(arguments)

@@ -66,7 +66,10 @@ class RollingUpgradeTest {
         server.start();
     }
 
-    /** The released server must read every log, checkpoint and control record that the new ones write, and then lead on top of them. */
+    /**
+     * The released server must read every log, checkpoint and control record that the new ones write, and then lead on
+     * top of them.
+     */
     private static void letReleasedServerTakeOver(LocalCluster cluster, Workloads workloads, IbidProcess released) {
         released.stop();
         FileTree.delete(released.data());

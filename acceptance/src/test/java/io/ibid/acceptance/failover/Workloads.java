@@ -44,7 +44,10 @@ final class Workloads implements AutoCloseable {
         clients.start(List.of(device), PAUSE.multipliedBy(2), onDevice::write);
     }
 
-    /** The option for servers that start at the same moment, which on a busy machine take longer to reach Kafka than a new server waits. */
+    /**
+     * The option for servers that start at the same moment, which on a busy machine take longer to reach Kafka than a
+     * new server waits.
+     */
     static String patientStart(Path folder) throws IOException {
         return "--kafka-config="
                 + Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000\n");
@@ -71,8 +74,9 @@ final class Workloads implements AutoCloseable {
     }
 
     /**
-     * Resumes a paused server after the others have taken over. Requests wait in its socket for which its own state is out of date: reads of
-     * the register, and an update that matches nothing there but must match a document that it has never seen.
+     * Resumes a paused server after the others have taken over. Requests wait in its socket for which its own state is
+     * out of date: reads of the register, and an update that matches nothing there but must match a document that it
+     * has never seen.
      */
     void resumeWithStaleRequests(IbidProcess paused) throws InterruptedException {
         Value.Struct marker =

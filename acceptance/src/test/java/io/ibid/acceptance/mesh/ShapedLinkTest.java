@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real sockets and real time, through a {@link ShapingRelay}. The simulator's {@code SlowLinkTest} shows the same without a clock. */
+/**
+ * Real sockets and real time, through a {@link ShapingRelay}. The simulator's {@code SlowLinkTest} shows the same
+ * without a clock.
+ */
 @Tag("long")
 @Tag("alone")
 class ShapedLinkTest {

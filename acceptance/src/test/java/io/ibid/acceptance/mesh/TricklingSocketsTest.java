@@ -44,7 +44,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On every transport, a frame may take longer than the keepalive timeout. So may a TLS record of 16 KiB. The transports run side by side. */
+/**
+ * On every transport, a frame may take longer than the keepalive timeout. So may a TLS record of 16 KiB. The transports
+ * run side by side.
+ */
 @Tag("slow")
 @Tag("alone")
 class TricklingSocketsTest {

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** A database by other people, asked the same over the same real documents with nested arrays and objects, answers the same rows. */
+/**
+ * A database by other people, asked the same over the same real documents with nested arrays and objects, answers the
+ * same rows.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class SqliteOracleTest {

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Random SELECTs over the features, each in DQL and in SQLite's SQL. Only what both languages say alike: texts with texts and numbers with
- * numbers, no tests of NULL or MISSING, no COUNT of booleans. What is missing here is NULL there, and sorts last, then first.
+ * Random SELECTs over the features, each in DQL and in SQLite's SQL. Only what both languages say alike: texts with
+ * texts and numbers with numbers, no tests of NULL or MISSING, no COUNT of booleans. What is missing here is NULL
+ * there, and sorts last, then first.
  */
 final class StatementPairs {
     private static final List<String> TEXTS = List.of("area", "name", "description", "source_file", "mdn_url");

@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Avahi, the mDNS implementation of Linux, on a host of a {@link VirtualNetwork}. It has its own D-Bus and its own {@code /run}. */
+/**
+ * Avahi, the mDNS implementation of Linux, on a host of a {@link VirtualNetwork}. It has its own D-Bus and its own
+ * {@code /run}.
+ */
 final class Avahi {
     private static final String BUS_CONFIGURATION = """
             <busconfig>
@@ -38,7 +41,10 @@ final class Avahi {
 
     private Avahi() {}
 
-    /** Browses for a service type, and returns the first resolved service that contains the text, as avahi-browse prints it. */
+    /**
+     * Browses for a service type, and returns the first resolved service that contains the text, as avahi-browse prints
+     * it.
+     */
     static String awaitService(VirtualNetwork.Host host, Path folder, String type, String text) throws IOException {
         Files.writeString(folder.resolve("bus.conf"), BUS_CONFIGURATION);
         Files.writeString(folder.resolve("avahi.conf"), CONFIGURATION);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that an operator may have to do to one tenant of a server process, while a shared till holds undelivered orders with photos. */
+/**
+ * All that an operator may have to do to one tenant of a server process, while a shared till holds undelivered orders
+ * with photos.
+ */
 @Tag("long")
 class BadDayTest {
     private static final String OPERATOR = Child.API_KEY;

@@ -93,7 +93,9 @@ public final class Child implements AutoCloseable {
                 arguments);
     }
 
-    /** Likewise, for an application among the tests' classes, with a small heap. It may discover peers on loopback only. */
+    /**
+     * Likewise, for an application among the tests' classes, with a small heap. It may discover peers on loopback only.
+     */
     static Child startApp(
             List<String> launcher, String name, Path folder, Class<?> main, String classPath, String... arguments)
             throws IOException {

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server with a feed to a webhook and one to Kafka is killed under load. Kafka's console consumer reads the topic. */
+/**
+ * A server with a feed to a webhook and one to Kafka is killed under load. Kafka's console consumer reads the topic.
+ */
 class FeedKillTest {
     private static final String SECRET = "c2VjcmV0LW9mLXRoZS1mZWVk";
     private static final int COUNTERS = 4;
@@ -196,7 +198,9 @@ class FeedKillTest {
         }
     }
 
-    /** A consumer that skips repeated events. Every other event must begin with the value that the one before has left. */
+    /**
+     * A consumer that skips repeated events. Every other event must begin with the value that the one before has left.
+     */
     private static final class Replay {
         final Map<Value, Value> documents = new HashMap<>();
         private final Map<Value, Long> lastTxn = new HashMap<>();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Looks at one peer again and again, through its death and from its first answer on, for a transaction of which only a part is visible. */
+/**
+ * Looks at one peer again and again, through its death and from its first answer on, for a transaction of which only a
+ * part is visible.
+ */
 final class HalfWatch {
     private static final long PAUSE_MS = 40;
 

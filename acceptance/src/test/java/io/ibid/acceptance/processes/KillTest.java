@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * {@code kill -9} of a server, a relay and a leaf while all three write and sync.
  *
- * <p>To know what was in flight when a process died, it is stopped first ({@code kill -STOP}, at a random moment) and the cables are
- * held: writes that wait for an answer now will never get it, and the bytes of a unit that are on a cable now have been sent and never
- * arrive. Only then it is killed; what it had in memory is as lost as if the two signals were one. A moment at which nothing was under
- * way does not count and the process continues.
+ * <p>To know what was in flight when a process died, it is stopped first ({@code kill -STOP}, at a random moment) and
+ * the cables are held: writes that wait for an answer now will never get it, and the bytes of a unit that are on a
+ * cable now have been sent and never arrive. Only then it is killed; what it had in memory is as lost as if the two
+ * signals were one. A moment at which nothing was under way does not count and the process continues.
  */
 @Tag("slow")
 class KillTest {

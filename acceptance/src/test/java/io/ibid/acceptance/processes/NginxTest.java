@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the nginx configuration of docs/operations/tls.md between a server and its clients: curl, and a device that serves HTTPS itself. */
+/**
+ * Runs the nginx configuration of docs/operations/tls.md between a server and its clients: curl, and a device that
+ * serves HTTPS itself.
+ */
 @Tag("slow")
 class NginxTest {
     private static final String TOKEN = "token-of-the-devices";

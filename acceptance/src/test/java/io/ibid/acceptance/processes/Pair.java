@@ -73,7 +73,10 @@ final class Pair implements AutoCloseable {
         return folder.resolve("peer-data");
     }
 
-    /** Shows that both processes serve, and that what is written at either reaches the other over the first and only session. */
+    /**
+     * Shows that both processes serve, and that what is written at either reaches the other over the first and only
+     * session.
+     */
     void proveLife() throws IOException, InterruptedException {
         String id = "proof-" + ++proofs;
         server.http().require("INSERT INTO things DOCUMENTS ({'_id': '" + id + "', 'from': 'server'})");

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Processes of the releases find and sync with those of this build. Before 0.3.0 they know neither the challenge nor the secret of a login. In
- * a chain, a released peer dials one peer of this build and is dialled by another, so documents arrive only if both directions work.
+ * Processes of the releases find and sync with those of this build. Before 0.3.0 they know neither the challenge nor
+ * the secret of a login. In a chain, a released peer dials one peer of this build and is dialled by another, so
+ * documents arrive only if both directions work.
  */
 @Tag("long")
 final class ReleasedPeersTest {

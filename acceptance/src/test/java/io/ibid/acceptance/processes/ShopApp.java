@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The application on a shop's device. It uses only the public SDK, and performs the commands that a {@link ShopDevice} posts, one at a
- * time.
+ * The application on a shop's device. It uses only the public SDK, and performs the commands that a {@link ShopDevice}
+ * posts, one at a time.
  */
 final class ShopApp {
     static final String DATABASE = "chain";

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** A server with TLS and a login webhook, and devices on one LAN. Each is a process of its own. Confined to one thread. */
+/**
+ * A server with TLS and a login webhook, and devices on one LAN. Each is a process of its own. Confined to one thread.
+ */
 final class ShopChain implements AutoCloseable {
 
     private static final long POLL_MS = 250;

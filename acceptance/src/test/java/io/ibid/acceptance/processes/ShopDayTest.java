@@ -33,10 +33,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two shops on one LAN work through a few short days, and are compared with a {@link ShopModel}. Each day has some of the incidents, with
- * random sales and faults between them, and ends with the nightly EVICT. The first and the last day begin without any fault.
+ * Two shops on one LAN work through a few short days, and are compared with a {@link ShopModel}. Each day has some of
+ * the incidents, with random sales and faults between them, and ends with the nightly EVICT. The first and the last day
+ * begin without any fault.
  *
- * <p>{@code -Dibid.seed=N} repeats the steps of a run, but not their timing. The folders and logs of a run that fails are kept.
+ * <p>{@code -Dibid.seed=N} repeats the steps of a run, but not their timing. The folders and logs of a run that fails
+ * are kept.
  */
 @Tag("long")
 final class ShopDayTest {
@@ -195,7 +197,10 @@ final class ShopDayTest {
         }
     }
 
-    /** One step of work at a device. It takes as many random numbers whatever the device shows, so a seed repeats the later steps. */
+    /**
+     * One step of work at a device. It takes as many random numbers whatever the device shows, so a seed repeats the
+     * later steps.
+     */
     private void sell(ShopDevice device, boolean mayEvict) throws Exception {
         int step = random.nextInt(10);
         int choice = random.nextInt(1_000);
@@ -357,7 +362,10 @@ final class ShopDayTest {
         chain.awaitNone("the next user's writes are synced", () -> floor.unreported(own::contains));
     }
 
-    /** The server has a southern order from another till already, so it holds nothing back when its author loses the south. */
+    /**
+     * The server has a southern order from another till already, so it holds nothing back when its author loses the
+     * south.
+     */
     private void rightsAreNarrowedAfterASaleHasArrived() throws Exception {
         note("max loses the south, after a neighbour has carried his sale");
         changeUser("max");
@@ -410,7 +418,10 @@ final class ShopDayTest {
         tablet.logIn("max");
     }
 
-    /** The revoked till has no uplink. It gets nothing from its neighbours, and its own sales arrive after its next login. */
+    /**
+     * The revoked till has no uplink. It gets nothing from its neighbours, and its own sales arrive after its next
+     * login.
+     */
     private void aLoginIsRevoked() throws Exception {
         note("the login of " + till + " is revoked");
         settle();
@@ -520,7 +531,10 @@ final class ShopDayTest {
         tablet.startSync();
     }
 
-    /** Repairs the links, and waits until each device reports its user's writes as synced, and has what it subscribes to. */
+    /**
+     * Repairs the links, and waits until each device reports its user's writes as synced, and has what it subscribes
+     * to.
+     */
     private void settle() throws Exception {
         chain.repair();
         chain.awaitNone(

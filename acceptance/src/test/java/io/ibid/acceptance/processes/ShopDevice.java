@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The test's handle on a {@link ShopApp} in a JVM of its own. The folder, the user, the subscriptions and the links outlive the process.
- * The uplink leads through a relay that shapes it and a cable that can be cut.
+ * The test's handle on a {@link ShopApp} in a JVM of its own. The folder, the user, the subscriptions and the links
+ * outlive the process. The uplink leads through a relay that shapes it and a cable that can be cut.
  */
 final class ShopDevice implements AutoCloseable {
     static final Shape FAST = new Shape(20_000_000, 0, 0, 0);

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Writes orders on a chain's devices, notes each write in a {@link ShopModel}, and compares what the chain shows with it. */
+/**
+ * Writes orders on a chain's devices, notes each write in a {@link ShopModel}, and compares what the chain shows with
+ * it.
+ */
 final class ShopFloor {
     private final ShopChain chain;
     private final ShopModel model = new ShopModel();
@@ -43,7 +46,10 @@ final class ShopFloor {
         return write(device, id, text(device, "taken"));
     }
 
-    /** Kills the device while it takes an order, and starts it again. An unacknowledged order counts if the device has kept it. */
+    /**
+     * Kills the device while it takes an order, and starts it again. An unacknowledged order counts if the device has
+     * kept it.
+     */
     void takeAndKill(ShopDevice device, String shop, int day, Duration delay) throws Exception {
         OrderId id = new OrderId(shop, day, ++numbers);
         Text taken = text(device, "taken");
@@ -126,8 +132,8 @@ final class ShopFloor {
     }
 
     /**
-     * The unconfirmed writes that their devices report as synced, by {@code whenSyncedToServer} or by the synced commit. That number says
-     * nothing about what another user has left on a device.
+     * The unconfirmed writes that their devices report as synced, by {@code whenSyncedToServer} or by the synced
+     * commit. That number says nothing about what another user has left on a device.
      */
     List<Write> reportedAsSynced() throws IOException {
         List<Write> reported = new ArrayList<>();

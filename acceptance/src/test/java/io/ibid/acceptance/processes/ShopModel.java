@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The acknowledged writes to a chain's orders. Each field of an order is written once, except that its status goes from open to paid, and
- * nobody writes to an order after its deletion. So the right result needs no merge rule.
+ * The acknowledged writes to a chain's orders. Each field of an order is written once, except that its status goes from
+ * open to paid, and nobody writes to an order after its deletion. So the right result needs no merge rule.
  */
 final class ShopModel {
     private final Map<OrderId, List<Write>> orders = new LinkedHashMap<>();

@@ -7,11 +7,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A cable that takes its time and can hold what is on it: bytes that one end has sent and the other has not been given are known, so a
- * test can kill a peer exactly while a unit is in flight. Any thread.
+ * A cable that takes its time and can hold what is on it: bytes that one end has sent and the other has not been given
+ * are known, so a test can kill a peer exactly while a unit is in flight. Any thread.
  */
 final class SlowCable implements AutoCloseable {
-    /** Greetings aside, everything but the content of a unit (CHUNK) takes a few bytes: ACK, CREDIT, PING, the closing CUT. */
+    /**
+     * Greetings aside, everything but the content of a unit (CHUNK) takes a few bytes: ACK, CREDIT, PING, the closing
+     * CUT.
+     */
     private static final int CONTENT_BYTES_MIN = 512;
 
     private final Cable cable;
@@ -20,7 +23,10 @@ final class SlowCable implements AutoCloseable {
     private volatile boolean held;
     private volatile boolean cut;
 
-    /** Leads nowhere, and turns diallers away, until it {@link #leadTo leads} somewhere and is {@link #reconnect reconnected}. */
+    /**
+     * Leads nowhere, and turns diallers away, until it {@link #leadTo leads} somewhere and is
+     * {@link #reconnect reconnected}.
+     */
     SlowCable(String name) {
         cable = new Cable(name, "127.0.0.1:1", this::forward);
         cut();

@@ -39,7 +39,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the acknowledged writes exist. */
+/**
+ * A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the
+ * acknowledged writes exist.
+ */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 @ParameterizedClass

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Hosts and switches made of Linux network namespaces, with no way to the machine's own network. The namespaces have no names, and end with
- * the processes in them. A test that may not create namespaces is skipped.
+ * Hosts and switches made of Linux network namespaces, with no way to the machine's own network. The namespaces have no
+ * names, and end with the processes in them. A test that may not create namespaces is skipped.
  */
 public final class VirtualNetwork implements AutoCloseable {
     private final String ip = Programs.require("ip").toString();
@@ -80,7 +80,10 @@ public final class VirtualNetwork implements AutoCloseable {
             run((ip + " " + arguments).split(" "));
         }
 
-        /** Adds an interface with these addresses, such as {@code 10.9.0.2/24}, and a link-local IPv6 one, and plugs it into a switch. */
+        /**
+         * Adds an interface with these addresses, such as {@code 10.9.0.2/24}, and a link-local IPv6 one, and plugs it
+         * into a switch.
+         */
         public Cable connect(String device, String switchName, String... addresses)
                 throws IOException, InterruptedException {
             Cable cable = new Cable("port" + cables++);

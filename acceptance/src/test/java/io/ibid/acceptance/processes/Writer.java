@@ -10,9 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to one process without a pause until it is told to stop or the process is gone, and remembers what became of each transaction:
- * a batch of documents in one INSERT, one UPDATE over all documents of a batch, or the increment of a counter that all writers share.
- * After its thread has ended, {@link #losses} compares a peer's documents with what was acknowledged.
+ * Writes to one process without a pause until it is told to stop or the process is gone, and remembers what became of
+ * each transaction: a batch of documents in one INSERT, one UPDATE over all documents of a batch, or the increment of a
+ * counter that all writers share. After its thread has ended, {@link #losses} compares a peer's documents with what was
+ * acknowledged.
  */
 final class Writer implements Runnable {
     static final String COUNTER = "hits";
@@ -176,7 +177,10 @@ final class Writer implements Runnable {
         return doubtfulIncrements;
     }
 
-    /** What of this writer's acknowledged work the documents lack, and what they hold in part or never should. After the end. */
+    /**
+     * What of this writer's acknowledged work the documents lack, and what they hold in part or never should. After the
+     * end.
+     */
     List<String> losses(Contents contents) {
         List<String> losses = new ArrayList<>();
         if (failure != null) {

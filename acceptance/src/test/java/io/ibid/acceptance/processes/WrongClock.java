@@ -10,11 +10,14 @@ import java.time.Duration;
 import javax.tools.ToolProvider;
 
 /**
- * A clock that is ahead by as much as a test says, at any time. No test may set the clock of the machine it runs on; so the one class by which a process
- * reads it is exchanged for this one there, and everything else is as users have it.
+ * A clock that is ahead by as much as a test says, at any time. No test may set the clock of the machine it runs on; so
+ * the one class by which a process reads it is exchanged for this one there, and everything else is as users have it.
  */
 final class WrongClock {
-    /** How far it is ahead stands where the process can read it whole at any moment: in the time of a file, counted from 1970. */
+    /**
+     * How far it is ahead stands where the process can read it whole at any moment: in the time of a file, counted from
+     * 1970.
+     */
     private static final String SOURCE = """
             package io.ibid.peer.runtime.thread;
 

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process with four tablets that walk, switch their adapters and take orders with photos is killed again and again. */
+/**
+ * A process with four tablets that walk, switch their adapters and take orders with photos is killed again and again.
+ */
 @Tag("long")
 final class RadioKillTest {
     private static final String ACKNOWLEDGED = "acknowledged ";

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Devices that have logged in at the gate, and then have only their radios. A token names the cabins that its user serves. */
+/**
+ * Devices that have logged in at the gate, and then have only their radios. A token names the cabins that its user
+ * serves.
+ */
 @Tag("long")
 final class RadioLoginTest extends LoginFixture {
     private Cabin cabin;

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 final class ReconnectCostTest {
-    /** It repeats, because the first sync may still be in flight, and a side that dials for the first time has no ticket. */
+    /**
+     * It repeats, because the first sync may still be in flight, and a side that dials for the first time has no
+     * ticket.
+     */
     @Test
     void a_known_neighbour_delivers_an_order_for_under_2_kb_after_its_link_broke(@TempDir Path folder) {
         try (Cabin cabin = new Cabin(folder, SimulatedAir.Physics.FAST)) {

@@ -22,7 +22,10 @@ public enum ReleasedBuild {
         this.commit = commit;
     }
 
-    /** Builds the release from the repository's history, once for each folder, unless {@code -Dibid.release.VERSION=DIR} names a checkout of it. */
+    /**
+     * Builds the release from the repository's history, once for each folder, unless {@code -Dibid.release.VERSION=DIR}
+     * names a checkout of it.
+     */
     public String classPath(Path folder) throws Exception {
         Path checkout = Path.of(System.getProperty(
                 "ibid.release." + version, folder.resolve(version).toString()));

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Today's commands give a release's own answers from everything that it has stored. {@code record.sh} makes and describes the fixtures. */
+/**
+ * Today's commands give a release's own answers from everything that it has stored. {@code record.sh} makes and
+ * describes the fixtures.
+ */
 @Tag("slow")
 class ReleasedDataTest {
     /** 0.1.0 has no backups, exports or clusters. Only {@code --long} tries more than the newest release. */

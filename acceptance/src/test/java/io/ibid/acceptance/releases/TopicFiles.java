@@ -25,8 +25,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Keeps the topics of a cluster as files, which do not depend on Kafka's version. A file has the topic's name. Its lines are the topic's
- * settings, its first offset, and each record in base64.
+ * Keeps the topics of a cluster as files, which do not depend on Kafka's version. A file has the topic's name. Its
+ * lines are the topic's settings, its first offset, and each record in base64.
  */
 public final class TopicFiles {
     private TopicFiles() {}
@@ -66,7 +66,10 @@ public final class TopicFiles {
         }
     }
 
-    /** Creates the saved topics on a broker that lacks them. Each record gets its old offset, and the log is trimmed as it was. */
+    /**
+     * Creates the saved topics on a broker that lacks them. Each record gets its old offset, and the log is trimmed as
+     * it was.
+     */
     static void load(Path folder, String bootstrap) throws IOException, ExecutionException, InterruptedException {
         Map<String, Object> broker = Map.of("bootstrap.servers", bootstrap);
         try (Admin admin = Admin.create(broker);

@@ -19,8 +19,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Changes per second from the first insert until a consumer of the feed's topic has the last event, and the delay of a single change. The
- * references are the same inserts into a collection without a feed.
+ * Changes per second from the first insert until a consumer of the feed's topic has the last event, and the delay of a
+ * single change. The references are the same inserts into a collection without a feed.
  */
 final class FeedDelivery {
     private static final String TOPIC = "changes";

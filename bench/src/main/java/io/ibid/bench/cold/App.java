@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An application that uses only the public SDK. It opens the database in the folder and store of its arguments, responds to each command on stdin
- * with one number on stdout, and ends with its stdin. {@link AppProcess} drives it.
+ * An application that uses only the public SDK. It opens the database in the folder and store of its arguments,
+ * responds to each command on stdin with one number on stdout, and ends with its stdin. {@link AppProcess} drives it.
  */
 final class App {
     /** A system property. Without it, links have no TLS. */

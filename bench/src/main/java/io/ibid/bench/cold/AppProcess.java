@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** An {@link App} in a fresh JVM, by default without flags for the heap, the collector or the compilers. Confined to one thread. */
+/**
+ * An {@link App} in a fresh JVM, by default without flags for the heap, the collector or the compilers. Confined to one
+ * thread.
+ */
 final class AppProcess implements AutoCloseable {
     /** The merges have ended when so long a time adds less than {@link #QUIET_BYTES}. */
     private static final long QUIET_MS = 2_000;

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first sync between two fresh processes, until the documents are durable and visible at the receiver. Further lines have the
- * receiver's peak resident memory and, from the first round, the bytes that it writes. They are NaN where the system is not Linux.
+ * The first sync between two fresh processes, until the documents are durable and visible at the receiver. Further
+ * lines have the receiver's peak resident memory and, from the first round, the bytes that it writes. They are NaN
+ * where the system is not Linux.
  */
 record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List<String> receiverOptions)
         implements Benchmark {

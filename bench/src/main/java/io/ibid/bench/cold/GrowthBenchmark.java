@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * By which factor the costs grow with ten times the documents: the time to insert them, the time of their first sync into a heap of 64 MiB,
- * and the receiver's peak resident memory. The goal is the factor of n log n. One round.
+ * By which factor the costs grow with ten times the documents: the time to insert them, the time of their first sync
+ * into a heap of 64 MiB, and the receiver's peak resident memory. The goal is the factor of n log n. One round.
  */
 record GrowthBenchmark(String name, int documents) implements Benchmark {
     private static final int FACTOR = 10;

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** From an UPDATE of one field to the remote observer, with both fsyncs, in two processes that have done nothing but their first sync. */
+/**
+ * From an UPDATE of one field to the remote observer, with both fsyncs, in two processes that have done nothing but
+ * their first sync.
+ */
 record UpdateBenchmark(String name, int documents, int updates) implements Benchmark {
     private static final int PAUSE_MS = 10;
 

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * How often the threads of an idle device wake in the background profile. Six processes run mDNS on loopback, and each keeps
- * five links with TLS. They take the stores in turn. The second row has the JVM's own threads, which an empty program has too. Needs Linux.
+ * How often the threads of an idle device wake in the background profile. Six processes run mDNS on loopback, and each
+ * keeps five links with TLS. They take the stores in turn. The second row has the JVM's own threads, which an empty
+ * program has too. Needs Linux.
  */
 record WakeUpBenchmark(String name) implements Benchmark {
     private static final int DEVICES = 6;

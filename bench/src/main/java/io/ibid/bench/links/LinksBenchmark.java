@@ -21,8 +21,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers over slow and breaking links, each compared with the same transfer over an unbroken link of 50 kB/s. They wait for their links
- * and not for the processor, so all run side by side, and once. A transfer that does not arrive has the value infinity.
+ * Transfers over slow and breaking links, each compared with the same transfer over an unbroken link of 50 kB/s. They
+ * wait for their links and not for the processor, so all run side by side, and once. A transfer that does not arrive
+ * has the value infinity.
  */
 public final class LinksBenchmark implements Benchmark {
     private static final Shape UNBROKEN = Shape.steady(50_000);

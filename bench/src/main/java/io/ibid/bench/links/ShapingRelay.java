@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Forwards loopback connections to one port, over a link of a given {@link Shape}. It reads no faster than it forwards, so whatever a
- * sender writes ahead waits in the kernel's buffers, and is lost at a break. Thread-safe.
+ * Forwards loopback connections to one port, over a link of a given {@link Shape}. It reads no faster than it forwards,
+ * so whatever a sender writes ahead waits in the kernel's buffers, and is lost at a break. Thread-safe.
  */
 public final class ShapingRelay implements AutoCloseable {
     private static final long STALL_PERIOD_NS = SECONDS.toNanos(5);

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A backlog on its way between a device and its server, over a WebSocket through a {@link ShapingRelay}. The two have synced before, so
- * this is no first backfill. Logins cross the relay too.
+ * A backlog on its way between a device and its server, over a WebSocket through a {@link ShapingRelay}. The two have
+ * synced before, so this is no first backfill. Logins cross the relay too.
  */
 record Transfer(Backlog backlog, Direction direction, Shape link, Duration loginLifetime) {
     private static final String DATABASE = "links";

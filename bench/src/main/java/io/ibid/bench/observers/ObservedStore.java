@@ -57,7 +57,10 @@ final class ObservedStore implements AutoCloseable {
         }
     }
 
-    /** Fills the store: document number i is in team {@code i mod teams} and has a level by a sequence that looks random. */
+    /**
+     * Fills the store: document number i is in team {@code i mod teams} and has a level by a sequence that looks
+     * random.
+     */
     ObservedStore(int documents, int teams) {
         Documents source = new Documents(1);
         for (int from = 0; from < documents; from += BATCH) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * An observer of the 50 orders with the highest level: the time from the beginning of an update until the observer has the result behind
- * it, the median of many. Every update changes the result: it takes an order into it, or out of it.
+ * An observer of the 50 orders with the highest level: the time from the beginning of an update until the observer has
+ * the result behind it, the median of many. Every update changes the result: it takes an order into it, or out of it.
  *
  * @param line what to report of the comparison of many documents with few
  */

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Updates by id with 1,100 observers registered, and with none. Each update changes the result of one observer with an equality, and mostly
- * of two with ranges: the document leaves one and enters another.
+ * Updates by id with 1,100 observers registered, and with none. Each update changes the result of one observer with an
+ * equality, and mostly of two with ranges: the document leaves one and enters another.
  */
 record UpdatesBenchmark(String name) implements Benchmark {
     private static final int DOCUMENTS = 10_000;

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Statements of {@code query/*} on data that is ten times the cache, in a JVM with a small heap. RocksDB alone has a page cache of 4 MiB.
- * Three stores have 2 MiB each, and the sorted files a block cache of up to 6 MiB besides, so they get more documents. SQLite has as much
- * as the store with the most. The operating system still caches all files.
+ * Statements of {@code query/*} on data that is ten times the cache, in a JVM with a small heap. RocksDB alone has a
+ * page cache of 4 MiB. Three stores have 2 MiB each, and the sorted files a block cache of up to 6 MiB besides, so they
+ * get more documents. SQLite has as much as the store with the most. The operating system still caches all files.
  */
 record BeyondCacheBenchmark(String name, int documents, List<String> statements) implements Benchmark {
     private static final double GOAL = 1;

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The time that an edit takes while a photo, and then also the backfill of another collection, fill the link in the same direction. */
+/**
+ * The time that an edit takes while a photo, and then also the backfill of another collection, fill the link in the
+ * same direction.
+ */
 record BusyLinkBenchmark(String name) implements Benchmark {
     private static final double GOAL_MS = 1_000;
     private static final int EDITS_PER_ROUND = 4;

@@ -6,7 +6,10 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import java.util.List;
 
-/** The share of a first sync's bytes that are ids and values. Field names, CRDT metadata, frames, presence and TLS are the rest. One round. */
+/**
+ * The share of a first sync's bytes that are ids and values. Field names, CRDT metadata, frames, presence and TLS are
+ * the rest. One round.
+ */
 record FirstSyncBenchmark(String name, int documents) implements Benchmark {
     private static final double GOAL_PERCENT = 80;
 

@@ -17,7 +17,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Two applications with a shared key that subscribe to {@code orders}, and have no transport but the simulated radio. One thread. */
+/**
+ * Two applications with a shared key that subscribe to {@code orders}, and have no transport but the simulated radio.
+ * One thread.
+ */
 final class RadioPair implements AutoCloseable {
     private static final long LIMIT_NS = 120_000_000_000L;
     private static final long POLL_MS = 10;

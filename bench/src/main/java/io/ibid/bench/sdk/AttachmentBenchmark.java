@@ -15,12 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attachment from one peer to another over loopback, in a process with 64 MiB of heap: from the call of {@code fetchAttachment} until it is
- * complete, durable and verified. The reference is one thread that reads a socket, hashes and writes a file, without an fsync, while another
- * sends the same bytes from a file.
+ * An attachment from one peer to another over loopback, in a process with 64 MiB of heap: from the call of
+ * {@code fetchAttachment} until it is complete, durable and verified. The reference is one thread that reads a socket,
+ * hashes and writes a file, without an fsync, while another sends the same bytes from a file.
  *
- * <p>Ours always syncs the file, at the end and once in between. Work is equal where an fsync is free, so the goal is for a file system in memory;
- * what it takes on the disk stands beside it. A machine without enough memory has the disk's row alone, with the goal.
+ * <p>Ours always syncs the file, at the end and once in between. Work is equal where an fsync is free, so the goal is
+ * for a file system in memory; what it takes on the disk stands beside it. A machine without enough memory has the
+ * disk's row alone, with the goal.
  */
 record AttachmentBenchmark(String name, long bytes) implements Benchmark {
     private static final double RATIO_GOAL = 0.6;

@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What it costs to verify an attachment on each read: its stream, which checks the hash of every chunk, beside a plain read of the very same
- * file. The file is in the page cache, so no disk hides the cost.
+ * What it costs to verify an attachment on each read: its stream, which checks the hash of every chunk, beside a plain
+ * read of the very same file. The file is in the page cache, so no disk hides the cost.
  */
 record AttachmentReadBenchmark(String name, long bytes) implements Benchmark {
 

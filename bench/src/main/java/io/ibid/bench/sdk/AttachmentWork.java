@@ -27,7 +27,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** The child process: a peer with a large attachment, and on demand another one that fetches it, or the same by hand. */
+/**
+ * The child process: a peer with a large attachment, and on demand another one that fetches it, or the same by hand.
+ */
 final class AttachmentWork {
     static final int BLOCK_BYTES = 64 << 10;
     private static final String DATABASE = "photos";

@@ -24,8 +24,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the SDK costs around a statement: processor time of the process for inserts of one document each, 1,000 of them in flight. The
- * reference hands the same statements to a thread like the one that the SDK runs them on, without its stages, its arguments and its result.
+ * What the SDK costs around a statement: processor time of the process for inserts of one document each, 1,000 of them
+ * in flight. The reference hands the same statements to a thread like the one that the SDK runs them on, without its
+ * stages, its arguments and its result.
  */
 record ExecuteBenchmark(String name) implements Benchmark {
     private static final String INSERT = "INSERT INTO orders DOCUMENTS (:document)";

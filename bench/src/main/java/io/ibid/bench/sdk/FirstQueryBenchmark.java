@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * From the start of the JVM to the result of the first query in a small program that opens an existing database. What it is compared with
- * are the same program ended earlier: when it begins, and when the database is open.
+ * From the start of the JVM to the result of the first query in a small program that opens an existing database. What
+ * it is compared with are the same program ended earlier: when it begins, and when the database is open.
  */
 record FirstQueryBenchmark(String name) implements Benchmark {
 

@@ -13,7 +13,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** One further database of a {@link BenchServer}, for the requests whose time is not measured. Any failure of one fails the benchmark. */
+/**
+ * One further database of a {@link BenchServer}, for the requests whose time is not measured. Any failure of one fails
+ * the benchmark.
+ */
 record BenchTenant(HttpClient client, int port, String id) {
     static BenchTenant create(HttpClient client, int port, String id) throws IOException, InterruptedException {
         new BenchTenant(client, port, BenchServer.DATABASE)

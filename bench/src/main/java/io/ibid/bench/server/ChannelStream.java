@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
 /**
- * Reads and writes a channel that blocks during its handshake, and later belongs to a {@link Poller}. From then on it spins for the rest of
- * a message, which is rare, since the messages are short. Used by one thread at a time.
+ * Reads and writes a channel that blocks during its handshake, and later belongs to a {@link Poller}. From then on it
+ * spins for the rest of a message, which is rare, since the messages are short. Used by one thread at a time.
  */
 final class ChannelStream extends InputStream {
     private final SocketChannel channel;

@@ -15,7 +15,10 @@ import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The document that a {@link LightDevice} keeps in {@code __small_peer_info}, with the fields that the SDK writes. Not thread-safe. */
+/**
+ * The document that a {@link LightDevice} keeps in {@code __small_peer_info}, with the fields that the SDK writes. Not
+ * thread-safe.
+ */
 final class DeviceReport {
     private static final Value.Struct FIELDS = (Value.Struct) Json.parse("""
             {"device_name": "till", "os": "Linux", "ditto_sdk_language": "Java", "ditto_sdk_platform": "Linux",

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Connects {@link LightDevice}s to a server, and keeps them connected. Each dials on a virtual thread. Confined to one thread. */
+/**
+ * Connects {@link LightDevice}s to a server, and keeps them connected. Each dials on a virtual thread. Confined to one
+ * thread.
+ */
 final class Fleet implements AutoCloseable {
     private static final int WORKERS = 4;
 

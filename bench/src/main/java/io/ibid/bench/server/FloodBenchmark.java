@@ -11,7 +11,10 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 
-/** The lookups per second of a tenant with a few connections, beside a tenant with many and beside one with as few. A fair server gives it the same. */
+/**
+ * The lookups per second of a tenant with a few connections, beside a tenant with many and beside one with as few. A
+ * fair server gives it the same.
+ */
 record FloodBenchmark(String name, int few, int many, Duration turn) implements Benchmark {
     private static final double GOAL = 0.5;
     private static final String LOOKUP = BenchTenant.statement("SELECT * FROM orders WHERE _id = 1");

@@ -14,7 +14,10 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 
-/** A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server. Confined to one thread. */
+/**
+ * A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server.
+ * Confined to one thread.
+ */
 final class HttpConnection implements Closeable {
     private static final int READ_TIMEOUT_MS = 60_000;
     private static final int BUFFER_BYTES = 2_048;

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What logged-in, synced and idle devices cost a server, over WebSockets with TLS: its memory for each, its processor time for their
- * keepalives, and the rate at which they connected. Their handshakes share the cores with the server, so its processor time for a connection
- * is reported too. Measured once, whatever the number of rounds.
+ * What logged-in, synced and idle devices cost a server, over WebSockets with TLS: its memory for each, its processor
+ * time for their keepalives, and the rate at which they connected. Their handshakes share the cores with the server, so
+ * its processor time for a connection is reported too. Measured once, whatever the number of rounds.
  */
 record IdleDevicesBenchmark(String name, int devices, Duration idle) implements Benchmark {
     private static final double GOAL_KB = 40;

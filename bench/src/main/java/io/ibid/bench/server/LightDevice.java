@@ -28,9 +28,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device without a database. On the wire it does what the SDK does with one subscription: it subscribes to its own small peer info too,
- * uploads that a second after each connection and then every five minutes, answers and sends keepalives, and has the same timeouts. It
- * drops the documents that it receives. Used by one thread at a time.
+ * A device without a database. On the wire it does what the SDK does with one subscription: it subscribes to its own
+ * small peer info too, uploads that a second after each connection and then every five minutes, answers and sends
+ * keepalives, and has the same timeouts. It drops the documents that it receives. Used by one thread at a time.
  */
 final class LightDevice {
     /** Selects one order. The arguments differ for each device, so the server cannot share the compiled query. */
@@ -249,7 +249,9 @@ final class LightDevice {
                                     serverStore, lastCut.commit(), lastCut.chain(), QUERY_IDS, tags, List.of()));
         }
 
-        /** Grants credit when half of it is used. The backfill of one order never needs more than the initial credit. */
+        /**
+         * Grants credit when half of it is used. The backfill of one order never needs more than the initial credit.
+         */
         private void stage(Message.Chunk chunk) {
             tags = ResumeToken.merged(tags, chunk.tags());
             chunk.entries().forEach(entry -> stagedOrders += entry.key().equals(report.key()) ? 0 : 1);

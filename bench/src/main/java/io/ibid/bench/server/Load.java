@@ -15,7 +15,10 @@ import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
-/** A closed loop of clients, 32 unless stated: each sends its next request when it has the previous response. Measures requests per second. */
+/**
+ * A closed loop of clients, 32 unless stated: each sends its next request when it has the previous response. Measures
+ * requests per second.
+ */
 public final class Load implements Rounds.Side {
     /** The key that clients send over HTTP. */
     public static final String API_KEY = BenchServer.SECRET;

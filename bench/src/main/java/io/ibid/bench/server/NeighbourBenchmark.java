@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The p99 latency of one tenant's reads and writes beside a {@link NoisyTenant}, and alone. The quiet tenant has one connection, and sends the
- * next request when it has the previous response. Beside the noise it also uses each kind of stream once. Any failure fails the benchmark.
+ * The p99 latency of one tenant's reads and writes beside a {@link NoisyTenant}, and alone. The quiet tenant has one
+ * connection, and sends the next request when it has the previous response. Beside the noise it also uses each kind of
+ * stream once. Any failure fails the benchmark.
  *
  * @param hasExports false where the class path lacks the module {@code transfer}
  */

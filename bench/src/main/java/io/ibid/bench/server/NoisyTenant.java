@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The requests with which one tenant takes all that it can get: slow joins, and streams and bodies that never end. They last until it is closed. */
+/**
+ * The requests with which one tenant takes all that it can get: slow joins, and streams and bodies that never end. They
+ * last until it is closed.
+ */
 final class NoisyTenant implements Closeable {
     /** The number of orders to the fourth power. */
     private static final String JOIN =

@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Reading goes ahead of responding,
- * because a real device does not wait for the responses of other devices before it sees a document. Thread-safe.
+ * Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Reading goes
+ * ahead of responding, because a real device does not wait for the responses of other devices before it sees a
+ * document. Thread-safe.
  */
 final class Poller implements AutoCloseable {
     private static final long TICK_MS = 200;

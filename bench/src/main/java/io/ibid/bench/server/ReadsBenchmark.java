@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** Reads by id over HTTP. The reference is bare Helidon, which gets the same requests and repeats one of Ibid's responses. */
+/**
+ * Reads by id over HTTP. The reference is bare Helidon, which gets the same requests and repeats one of Ibid's
+ * responses.
+ */
 record ReadsBenchmark(String name, int documents, Duration turn) implements Benchmark {
     private static final double GOAL = 0.5;
     private static final String ONE_ITEM = "\"items\":[{";

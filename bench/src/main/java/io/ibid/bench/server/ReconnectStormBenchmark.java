@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All devices of a server dial at the same moment. Each has missed one document. The time ends when the last one has it, and the server has
- * stored the small peer info of all. Three storms are measured once each, whatever the number of rounds: after a restart with a plain port,
- * as behind a proxy; after a restart with TLS; and with TLS after an outage of the network, which the server's process survives.
+ * All devices of a server dial at the same moment. Each has missed one document. The time ends when the last one has
+ * it, and the server has stored the small peer info of all. Three storms are measured once each, whatever the number of
+ * rounds: after a restart with a plain port, as behind a proxy; after a restart with TLS; and with TLS after an outage
+ * of the network, which the server's process survives.
  */
 record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
     private static final double GOAL_SECONDS = 60;

@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A server in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
- * of {@link #STORES} stores. It prints its port, responds to each {@link Gauge} on stdin with a number, and ends with its stdin. Confined to
- * one thread.
+ * A server in a process of its own, so that its memory and its open files are apart from the devices'. It has one order
+ * for each of {@link #STORES} stores. It prints its port, responds to each {@link Gauge} on stdin with a number, and
+ * ends with its stdin. Confined to one thread.
  */
 final class ServerProcess implements AutoCloseable {
     static final int STORES = 100;

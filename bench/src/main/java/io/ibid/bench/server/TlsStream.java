@@ -15,8 +15,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The JDK's TLS client on a channel that a {@link Poller} can take over. Every handshake is a full one. It accepts any certificate,
- * because it dials only the benchmark's own server. Used by one thread at a time.
+ * The JDK's TLS client on a channel that a {@link Poller} can take over. Every handshake is a full one. It accepts any
+ * certificate, because it dials only the benchmark's own server. Used by one thread at a time.
  */
 final class TlsStream extends InputStream {
     private static final int HEADER_BYTES = 5;

@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The server's processor time for a write that concerns one device, with few, some and many devices connected. Three servers take turns.
- * The time is that of the whole process, so it includes the keepalives and resume tokens of all other devices.
+ * The server's processor time for a write that concerns one device, with few, some and many devices connected. Three
+ * servers take turns. The time is that of the whole process, so it includes the keepalives and resume tokens of all
+ * other devices.
  *
  * @param turn a multiple of the keepalive interval, so that each turn has the same share of keepalives
  */

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** Single inserts over HTTP. The references append the same bodies to a {@link GroupCommit}: directly, and behind bare Helidon. */
+/**
+ * Single inserts over HTTP. The references append the same bodies to a {@link GroupCommit}: directly, and behind bare
+ * Helidon.
+ */
 public record WritesBenchmark(String name, Duration turn) implements Benchmark {
     private static final double GOAL = 0.5;
     private static final int TEMPLATES = 1_000;

@@ -14,8 +14,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * How large the entries are that our store writes for a document, so that RocksDB alone can be given the same work. They are read out of
- * a store that ours wrote.
+ * How large the entries are that our store writes for a document, so that RocksDB alone can be given the same work.
+ * They are read out of a store that ours wrote.
  *
  * @param documentKeyBytes mean length of the keys in the table of documents
  * @param documentValueBytes mean length of the values there
@@ -84,7 +84,10 @@ public record PutSizes(int documentKeyBytes, int documentValueBytes, int changeK
         return key.put(text, 0, Math.min(text.length, key.remaining())).array();
     }
 
-    /** The document's text, cut off or repeated to the size of a record: real content, so that compression has real work. */
+    /**
+     * The document's text, cut off or repeated to the size of a record: real content, so that compression has real
+     * work.
+     */
     public byte[] documentValue(String json) {
         byte[] text = json.getBytes(StandardCharsets.UTF_8);
         byte[] value = Arrays.copyOf(text, documentValueBytes);

@@ -1,8 +1,9 @@
 package io.ibid.bench.side;
 
 /**
- * A store of orders under measurement, open on a folder of its own, with two indexes: on {@code quantity}, {@code rating}, {@code price},
- * and on {@code price}. What reads returns a checksum of all results. Only the methods of {@link StoreSide} are thread-safe.
+ * A store of orders under measurement, open on a folder of its own, with two indexes: on {@code quantity},
+ * {@code rating}, {@code price}, and on {@code price}. What reads returns a checksum of all results. Only the methods
+ * of {@link StoreSide} are thread-safe.
  */
 public interface QuerySide extends StoreSide {
 

@@ -29,8 +29,9 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * What RocksDB alone takes for the gets, scans and puts that a statement needs at least, with the settings of ours. Entries are opaque
- * bytes of the sizes that ours writes, and which documents an index would find is known beforehand. Its checksums mean nothing.
+ * What RocksDB alone takes for the gets, scans and puts that a statement needs at least, with the settings of ours.
+ * Entries are opaque bytes of the sizes that ours writes, and which documents an index would find is known beforehand.
+ * Its checksums mean nothing.
  */
 public final class RocksSide implements QuerySide {
 

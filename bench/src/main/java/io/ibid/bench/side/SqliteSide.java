@@ -17,9 +17,10 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * SQLite as an app would use it for documents: JSON in a column, indexes on expressions, prepared statements, a write-ahead log with an
- * fsync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson. Threads share one connection and take
- * turns, which is faster than one connection each: those find the database busy and sleep.
+ * SQLite as an app would use it for documents: JSON in a column, indexes on expressions, prepared statements, a
+ * write-ahead log with an fsync at every commit, and as much cache as ours. A whole document is parsed once, by
+ * Jackson. Threads share one connection and take turns, which is faster than one connection each: those find the
+ * database busy and sleep.
  */
 public final class SqliteSide implements QuerySide {
     private static final ObjectMapper JSON = new ObjectMapper();

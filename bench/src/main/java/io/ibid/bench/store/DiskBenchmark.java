@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The size of a closed folder, after documents were inserted and given two indexes, and a fifth of them was updated. One round. */
+/**
+ * The size of a closed folder, after documents were inserted and given two indexes, and a fifth of them was updated.
+ * One round.
+ */
 record DiskBenchmark(String name, int documents) implements Benchmark {
     private static final double GOAL = 1.3;
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How long the disk itself takes: writes of one size into a file that has its length already, each followed by fdatasync. A store whose
- * commits take clearly less does not wait for the disk, whatever its settings say.
+ * How long the disk itself takes: writes of one size into a file that has its length already, each followed by
+ * fdatasync. A store whose commits take clearly less does not wait for the disk, whatever its settings say.
  */
 final class DiskFloor {
 
@@ -44,7 +44,10 @@ final class DiskFloor {
         long commit();
     }
 
-    /** Lets store and disk sync in turns, one by one: a disk's speed changes within milliseconds with what else the machine does. */
+    /**
+     * Lets store and disk sync in turns, one by one: a disk's speed changes within milliseconds with what else the
+     * machine does.
+     */
     void compare(Commits store) throws IOException {
         ByteBuffer content = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = open()) {

@@ -30,8 +30,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * What has changed since the first commit, after one document was updated very often: one look and one step, if the change index leaves no
- * trail of what it has removed. The reference is a store in which nothing was updated.
+ * What has changed since the first commit, after one document was updated very often: one look and one step, if the
+ * change index leaves no trail of what it has removed. The reference is a store in which nothing was updated.
  */
 record ResumeBenchmark(String name, Profile profile) implements Benchmark {
 

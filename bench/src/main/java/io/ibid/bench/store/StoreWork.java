@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * What a side does in one slice, in documents per second. The same slice gives every side the same documents, made before
- * the clock starts.
+ * What a side does in one slice, in documents per second. The same slice gives every side the same documents, made
+ * before the clock starts.
  */
 sealed interface StoreWork {
 

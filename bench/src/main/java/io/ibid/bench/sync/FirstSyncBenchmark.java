@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer without anything gets all documents of a server: from the dialling until they are durable and visible, as one unit. Beside it
- * the same documents through a plain socket into plain RocksDB. Then once more through a tap, for the bytes.
+ * A peer without anything gets all documents of a server: from the dialling until they are durable and visible, as one
+ * unit. Beside it the same documents through a plain socket into plain RocksDB. Then once more through a tap, for the
+ * bytes.
  *
  * @param goal documents per second; null: no goal
  */

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * While a peer is away one field of each of a hundred documents changes, in a transaction each; it comes back: what TCP carries after the
- * greeting until both are silent. The reference is a JSON patch of the same changes: each document's id, the field and its value.
+ * While a peer is away one field of each of a hundred documents changes, in a transaction each; it comes back: what TCP
+ * carries after the greeting until both are silent. The reference is a JSON patch of the same changes: each document's
+ * id, the field and its value.
  */
 record HundredChangesBenchmark(String name, int documents) implements Benchmark {
 

@@ -18,8 +18,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * What the physics of a first sync cost: a stream of documents from a socket, the puts that our store makes for them, one sync at the
- * end. No causality, no resuming, no query language.
+ * What the physics of a first sync cost: a stream of documents from a socket, the puts that our store makes for them,
+ * one sync at the end. No causality, no resuming, no query language.
  */
 final class RawReceiver {
 

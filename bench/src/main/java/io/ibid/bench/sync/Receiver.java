@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving end, a process of its own: does what it reads on stdin, line by line, and responds to each with one line on stdout. Ends with
- * its stdin, so it does not outlive the process that started it.
+ * The receiving end, a process of its own: does what it reads on stdin, line by line, and responds to each with one
+ * line on stdout. Ends with its stdin, so it does not outlive the process that started it.
  */
 final class Receiver {
 

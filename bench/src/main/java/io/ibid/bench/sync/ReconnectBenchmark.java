@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A peer with one subscription comes back in a new session, and nothing has happened: what TCP carries after the greeting until both are
- * silent, and how often it goes to and fro. The reference is what the two must send each other at the very least: where each one stands in
- * the other's history.
+ * A peer with one subscription comes back in a new session, and nothing has happened: what TCP carries after the
+ * greeting until both are silent, and how often it goes to and fro. The reference is what the two must send each other
+ * at the very least: where each one stands in the other's history.
  */
 record ReconnectBenchmark(String name, int documents) implements Benchmark {
 

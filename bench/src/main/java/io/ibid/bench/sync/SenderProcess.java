@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A server with many small documents in a process of its own, which ends with its stdin. Its address is known when it has all of them.
- * Confined to one thread.
+ * A server with many small documents in a process of its own, which ends with its stdin. Its address is known when it
+ * has all of them. Confined to one thread.
  */
 final class SenderProcess implements AutoCloseable {
     private static final int BATCH = 1_000;

@@ -17,11 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wire tap between the two processes: passes every frame on after a delay and writes down its size, its direction and its turn. It
- * reads TCP's payload, so what it counts is what a network would carry. The greeting, one HELLO each way, is not counted.
+ * A wire tap between the two processes: passes every frame on after a delay and writes down its size, its direction and
+ * its turn. It reads TCP's payload, so what it counts is what a network would carry. The greeting, one HELLO each way,
+ * is not counted.
  *
- * <p>The turn of a frame tells how many messages had to go to and fro before it: its sender had received the frames of the turn before. A
- * delay much longer than anybody's reaction makes that certain. Thread-safe.
+ * <p>The turn of a frame tells how many messages had to go to and fro before it: its sender had received the frames of
+ * the turn before. A delay much longer than anybody's reaction makes that certain. Thread-safe.
  */
 final class Tap implements AutoCloseable {
     private static final byte HELLO = 1;

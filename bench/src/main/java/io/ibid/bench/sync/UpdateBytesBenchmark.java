@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One field of one document is changed while a session is idle: everything that TCP carries for it, both ways, the closing of the unit and
- * its acknowledgement included. The first line is a document that was changed before in this session, the second one that is new to it
- * and must be named in full.
+ * One field of one document is changed while a session is idle: everything that TCP carries for it, both ways, the
+ * closing of the unit and its acknowledgement included. The first line is a document that was changed before in this
+ * session, the second one that is new to it and must be named in full.
  */
 record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
 

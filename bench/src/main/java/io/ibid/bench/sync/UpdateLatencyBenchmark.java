@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One field is changed here; how long until an observer in the other process is notified? From the call of the statement on, so both
- * ends' fsyncs are in it. After each change there is a pause in which nothing is sent, so each is the first one after a silence:
- * nothing that gathers changes could gain here. The longer the silence, the colder the caches of the processors, ours and the disk's
- * driver's alike; the disk alone has its turn in the same silence.
+ * One field is changed here; how long until an observer in the other process is notified? From the call of the
+ * statement on, so both ends' fsyncs are in it. After each change there is a pause in which nothing is sent, so each is
+ * the first one after a silence: nothing that gathers changes could gain here. The longer the silence, the colder the
+ * caches of the processors, ours and the disk's driver's alike; the disk alone has its turn in the same silence.
  *
  * @param pauseMsMax the longest pause, the mean is half of it
  * @param hasGoal whether the row is held to two fsyncs and a millisecond

@@ -1,4 +1,7 @@
-/** The npm package in Chromium, beside RxDB and PouchDB. {@link io.ibid.bench.web.WebBenchmark} runs the scripts in {@code web/bench}. */
+/**
+ * The npm package in Chromium, beside RxDB and PouchDB. {@link io.ibid.bench.web.WebBenchmark} runs the scripts in
+ * {@code web/bench}.
+ */
 @NullMarked
 package io.ibid.bench.web;
 

@@ -15,7 +15,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The links of sessions without the sessions: sockets, their threads and buffers. Each end has sent one frame and waits for the next. */
+/**
+ * The links of sessions without the sessions: sockets, their threads and buffers. Each end has sent one frame and waits
+ * for the next.
+ */
 final class BareLinks implements AutoCloseable {
     private static final byte[] GREETING = new byte[100];
 

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many small peers in memory on one server, which writes to the disk, all in this process: how many documents a second arrive at them together when
- * one after another is written at the server, until all have the last one. The reference is a single peer.
+ * Many small peers in memory on one server, which writes to the disk, all in this process: how many documents a second
+ * arrive at them together when one after another is written at the server, until all have the last one. The reference
+ * is a single peer.
  *
  * @param documents of a round
  */

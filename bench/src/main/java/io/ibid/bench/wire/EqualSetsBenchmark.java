@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two peers that have never met, but have the same documents from a third, or all but a few that only one of them has. From the dialling
- * until each knows that it has everything of the other. The bytes are those of the whole session, greetings and presence included; what a query
- * adds to them stands in {@code ReconcileTest}.
+ * Two peers that have never met, but have the same documents from a third, or all but a few that only one of them has.
+ * From the dialling until each knows that it has everything of the other. The bytes are those of the whole session,
+ * greetings and presence included; what a query adds to them stands in {@code ReconcileTest}.
  *
  * @param differences documents that only one of them has
  */

@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * From {@code sync.start()} until a device has a document of a neighbor that is already running, through the SDK, with mDNS on loopback and
- * TLS. The first row starts with an empty folder. The second opens that folder again, so the device knows where it last met the neighbor.
+ * From {@code sync.start()} until a device has a document of a neighbor that is already running, through the SDK, with
+ * mDNS on loopback and TLS. The first row starts with an empty folder. The second opens that folder again, so the
+ * device knows where it last met the neighbor.
  */
 record FirstContactBenchmark(String name) implements Benchmark {
     private static final double NEW_MS_MAX = 2_000;
     private static final double KNOWN_MS_MAX = 500;
 
-    /** An mDNS responder repeats a record at most once a second, and a device needs a moment to remember its neighbor. */
+    /**
+     * An mDNS responder repeats a record at most once a second, and a device needs a moment to remember its neighbor.
+     */
     private static final long PAUSE_MS = 1_500;
 
     @Override

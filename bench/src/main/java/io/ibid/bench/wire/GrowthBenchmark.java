@@ -18,8 +18,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * One field of every one of the {@link NoiseDocuments} changes again and again: what the database takes on the disk afterwards, compacted. The reference is
- * what it took before.
+ * One field of every one of the {@link NoiseDocuments} changes again and again: what the database takes on the disk
+ * afterwards, compacted. The reference is what it took before.
  *
  * @param updates of each document
  */

@@ -21,10 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One update at the end of a chain of peers, in memory: from the call of the statement until the observer at the other end has it, half of
- * them sooner.
+ * One update at the end of a chain of peers, in memory: from the call of the statement until the observer at the other
+ * end has it, half of them sooner.
  *
- * @param fewestHops each distance from this one on gets a row, with the distance after its name; the longest has the plain name
+ * @param fewestHops each distance from this one on gets a row, with the distance after its name; the longest has the
+ *     plain name
  * @param hops links of the chain
  * @param updates of a round
  */

@@ -11,15 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links take that carry no session. The second
- * line is all of it, with the link and its thread.
+ * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links
+ * take that carry no session. The second line is all of it, with the link and its thread.
  *
  * @param sessions remote peers of one peer
  */
 record IdleBenchmark(String name, int sessions) implements Benchmark {
     private static final double KIB_MAX = 4;
 
-    /** Ten seconds of silence, four until a session looks at its link, and four until a PING notifies the remote peer. */
+    /**
+     * Ten seconds of silence, four until a session looks at its link, and four until a PING notifies the remote peer.
+     */
     private static final long DICTIONARIES_RESET_MS = 19_000;
 
     @Override

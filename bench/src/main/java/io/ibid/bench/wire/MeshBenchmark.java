@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Documents of 16 KiB of noise, beside which everything else that is sent counts little, are written one after another in a ring of peers with a chord
- * for every second one: how often a document travels, beside once to each other peer. After a warm-up in which the mesh learns which of its links are needed.
+ * Documents of 16 KiB of noise, beside which everything else that is sent counts little, are written one after another
+ * in a ring of peers with a chord for every second one: how often a document travels, beside once to each other peer.
+ * After a warm-up in which the mesh learns which of its links are needed.
  *
  * @param units documents of the warm-up, and of each round
  */

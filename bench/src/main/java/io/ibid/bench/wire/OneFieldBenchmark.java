@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Bursts of updates of one field with random values, each a transaction, to a document of its own: what the link carries for each, both
- * ways, with its share of CUTs, ACKs and CREDITs. The session knows the documents. The reference is the value alone.
+ * Bursts of updates of one field with random values, each a transaction, to a document of its own: what the link
+ * carries for each, both ways, with its share of CUTs, ACKs and CREDITs. The session knows the documents. The reference
+ * is the value alone.
  *
  * @param bursts of a round
  */

@@ -52,8 +52,8 @@ final class Peers implements AutoCloseable {
     }
 
     /**
-     * Peers that have all discovered each other. Returns once the connection rule has made one mesh of them, and leaves it alone. They join
-     * one by one, because this one process verifies every presence record once for each peer.
+     * Peers that have all discovered each other. Returns once the connection rule has made one mesh of them, and leaves
+     * it alone. They join one by one, because this one process verifies every presence record once for each peer.
      */
     List<OpenDatabase> mesh(int size) throws InterruptedException {
         List<OpenDatabase> mesh = new ArrayList<>();

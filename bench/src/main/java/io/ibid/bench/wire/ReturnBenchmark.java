@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A peer comes back after changes in 1 % and in 10 % of the documents: the time for each change. The reference of the second is the first:
- * a cost that grows with the changes and not with the documents has a ratio of one or less.
+ * A peer comes back after changes in 1 % and in 10 % of the documents: the time for each change. The reference of the
+ * second is the first: a cost that grows with the changes and not with the documents has a ratio of one or less.
  */
 record ReturnBenchmark(String name, int documents) implements Benchmark {
     private static final long LOOK_NANOS = 20_000;

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each change that its remote peer had
- * to look at.
+ * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each
+ * change that its remote peer had to look at.
  */
 record ScanBenchmark(String name, int documents) implements Benchmark {
     /** 100,000 changes a second. */

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A catalogue reaches devices that may only read it: the first device, for which the server signs; a further one; and one behind the first,
- * which verifies. The reference is the same transfer to devices that may write, and so get no signatures.
+ * A catalogue reaches devices that may only read it: the first device, for which the server signs; a further one; and
+ * one behind the first, which verifies. The reference is the same transfer to devices that may write, and so get no
+ * signatures.
  */
 record SignedBenchmark(String name, int documents) implements Benchmark {
     private static final String DATABASE = "wire";

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Single updates through one link for some seconds, in memory, by as many threads as are of use: how many a second arrive, until the last
- * one is there. The reference is how many a second were written meanwhile.
+ * Single updates through one link for some seconds, in memory, by as many threads as are of use: how many a second
+ * arrive, until the last one is there. The reference is how many a second were written meanwhile.
  *
  * @param seconds of a round
  */

@@ -1,4 +1,7 @@
-/** {@code ./ibid bench wire} and {@code mesh}: what the sync protocol costs in bytes, time, disk and memory, beside what it is meant to cost. */
+/**
+ * {@code ./ibid bench wire} and {@code mesh}: what the sync protocol costs in bytes, time, disk and memory, beside what
+ * it is meant to cost.
+ */
 @NullMarked
 package io.ibid.bench.wire;
 

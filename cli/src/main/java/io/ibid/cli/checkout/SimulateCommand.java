@@ -48,7 +48,10 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 public final class SimulateCommand implements Callable<Integer> {
-    /** Histories of a single document before each run. Storms have none, since they would repeat those of the same seeds without a storm. */
+    /**
+     * Histories of a single document before each run. Storms have none, since they would repeat those of the same seeds
+     * without a storm.
+     */
     private static final int HISTORIES = 50;
 
     private static final Pattern RANGE = Pattern.compile("(-?\\d{1,18})\\.\\.(-?\\d{1,18})");

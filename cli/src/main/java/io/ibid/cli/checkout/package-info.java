@@ -1,4 +1,7 @@
-/** The commands that build, test and measure Ibid itself. The launcher of a checkout runs some of them before Java starts. */
+/**
+ * The commands that build, test and measure Ibid itself. The launcher of a checkout runs some of them before Java
+ * starts.
+ */
 @NullMarked
 package io.ibid.cli.checkout;
 

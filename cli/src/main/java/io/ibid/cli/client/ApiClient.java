@@ -37,7 +37,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to the routes below {@code /api/v5/} of one database, and turns failures into messages for the user. */
+/**
+ * Sends requests to the routes below {@code /api/v5/} of one database, and turns failures into messages for the user.
+ */
 public final class ApiClient implements AutoCloseable {
     static final int PROBLEM_BYTES_MAX = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -142,8 +144,8 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query. While a cluster
-     * responds that it is unavailable and has changed nothing, the request is repeated.
+     * Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query.
+     * While a cluster responds that it is unavailable and has changed nothing, the request is repeated.
      */
     public HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
         if (apiKey != null) {

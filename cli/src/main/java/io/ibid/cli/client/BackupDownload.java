@@ -12,7 +12,9 @@ import java.io.OutputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Copies a server's backup into a stream. The caller verifies it: a server that fails half-way says so inside the body. */
+/**
+ * Copies a server's backup into a stream. The caller verifies it: a server that fails half-way says so inside the body.
+ */
 public final class BackupDownload {
     private static final int BLOCK_BYTES = 256 << 10;
 

@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON object that answers a statement, read member by member, so that its rows are never in memory together. Members before the
- * rows are known at once, those behind them after the last row.
+ * The JSON object that answers a statement, read member by member, so that its rows are never in memory together.
+ * Members before the rows are known at once, those behind them after the last row.
  */
 final class Envelope implements AutoCloseable {
     /** The most values and characters in one row, and in all other members together. */

@@ -6,7 +6,9 @@ import io.ibid.transfer.client.DatabaseClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL. */
+/**
+ * Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL.
+ */
 public interface StatementClient extends DatabaseClient, AutoCloseable {
 
     /**
@@ -53,7 +55,9 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
     /** Where the database is, as a person would say it: a folder or a URL. */
     String place();
 
-    /** The shortest time between two results of a watch that looks again and again, in milliseconds; 0 when it is told. */
+    /**
+     * The shortest time between two results of a watch that looks again and again, in milliseconds; 0 when it is told.
+     */
     long watchIntervalMs();
 
     @Override

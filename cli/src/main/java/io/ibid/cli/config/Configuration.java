@@ -31,8 +31,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Completes a command line from the environment and the configuration file. Before picocli parses the arguments, it adds a flag for each
- * setting that no flag overrides, so a command sees nothing but its options. It remembers where each setting came from, for errors.
+ * Completes a command line from the environment and the configuration file. Before picocli parses the arguments, it
+ * adds a flag for each setting that no flag overrides, so a command sees nothing but its options. It remembers where
+ * each setting came from, for errors.
  */
 public final class Configuration implements IParameterPreprocessor {
     private static final String CONFIG = "config";
@@ -90,7 +91,9 @@ public final class Configuration implements IParameterPreprocessor {
         return redacted;
     }
 
-    /** Redacts an error message. If it is about a value from the environment or the file, adds where that value was set. */
+    /**
+     * Redacts an error message. If it is about a value from the environment or the file, adds where that value was set.
+     */
     public static String explain(CommandSpec command, String message) {
         String origin = culprit(settingsOf(command), message)
                 .filter(setting -> !setting.origin().equals(COMMAND_LINE))
@@ -99,7 +102,10 @@ public final class Configuration implements IParameterPreprocessor {
         return origin + redact(command, message);
     }
 
-    /** The setting that a message names: by flag and value if possible, otherwise by its flag, or by an address or a path. */
+    /**
+     * The setting that a message names: by flag and value if possible, otherwise by its flag, or by an address or a
+     * path.
+     */
     private static Optional<Setting> culprit(List<Setting> settings, String message) {
         List<Setting> named = settings.stream()
                 .filter(setting -> Pattern.compile(Pattern.quote(setting.key().flag()) + "(?![\\w-])")
@@ -172,7 +178,10 @@ public final class Configuration implements IParameterPreprocessor {
         return flags;
     }
 
-    /** The settings in a key's variable: one value, or a JSON array for a repeatable option. An empty variable counts as unset. */
+    /**
+     * The settings in a key's variable: one value, or a JSON array for a repeatable option. An empty variable counts as
+     * unset.
+     */
     private Stream<Setting> variable(Key key) {
         String text = environment.getOrDefault(key.variable(), "");
         if (text.isEmpty()) {
@@ -191,7 +200,10 @@ public final class Configuration implements IParameterPreprocessor {
         }
     }
 
-    /** Adds the settings of one source, except those that an earlier source overrides. The types of all of them are checked. */
+    /**
+     * Adds the settings of one source, except those that an earlier source overrides. The types of all of them are
+     * checked.
+     */
     private void addLayer(List<Setting> layer) {
         List<Setting> earlier = List.copyOf(settings);
         for (Setting setting : layer) {

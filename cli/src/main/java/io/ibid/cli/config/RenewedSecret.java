@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A secret whose file another program replaces while this one runs. Each use reads the file again. While the file is missing or invalid,
- * as in the middle of a write, the last valid value serves. Thread-safe.
+ * A secret whose file another program replaces while this one runs. Each use reads the file again. While the file is
+ * missing or invalid, as in the middle of a write, the last valid value serves. Thread-safe.
  *
  * @param <T> the parsed value
  */

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an option of {@code serve} or {@code peer} whose value is a secret. The option {@code --NAME} gets a sibling {@code --NAME-file}
- * that reads the value from a file, and errors never quote the value.
+ * Marks an option of {@code serve} or {@code peer} whose value is a secret. The option {@code --NAME} gets a sibling
+ * {@code --NAME-file} that reads the value from a file, and errors never quote the value.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)

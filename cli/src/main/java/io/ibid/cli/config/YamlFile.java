@@ -35,8 +35,9 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * Reads the settings of a configuration file. It works on YAML's node tree, which has line numbers and keeps each scalar as it was
- * written: the token {@code 007} stays {@code 007}. Errors never quote a line of the file, because the line may hold a secret.
+ * Reads the settings of a configuration file. It works on YAML's node tree, which has line numbers and keeps each
+ * scalar as it was written: the token {@code 007} stays {@code 007}. Errors never quote a line of the file, because the
+ * line may hold a secret.
  */
 final class YamlFile {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");

@@ -12,11 +12,17 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.stream.Stream;
 
-/** A server runs as the owner of its folder, and cannot open the files that a command of another user, such as root, has written there. */
+/**
+ * A server runs as the owner of its folder, and cannot open the files that a command of another user, such as root, has
+ * written there.
+ */
 final class FolderOwner {
     private FolderOwner() {}
 
-    /** Gives Ibid's files in an existing database to the user who created its keys. The folder itself may belong to another one. */
+    /**
+     * Gives Ibid's files in an existing database to the user who created its keys. The folder itself may belong to
+     * another one.
+     */
     static void restore(Path database, PrintWriter err) {
         Path keys = database.resolve("ditto_auth");
         String[] names = database.toFile().list((folder, name) -> name.matches("(__ditto|ditto|ibid)_.*"));

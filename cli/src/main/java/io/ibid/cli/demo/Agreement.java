@@ -11,8 +11,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until all members show the same documents. To read every document of every member takes longer than most conflicts last, and
- * would slow down what is waited for; so the contested ones are compared until they agree, and only then a hash over all.
+ * Waits until all members show the same documents. To read every document of every member takes longer than most
+ * conflicts last, and would slow down what is waited for; so the contested ones are compared until they agree, and only
+ * then a hash over all.
  */
 final class Agreement {
     private static final long POLL_MS = 100;

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Four {@link Attendant}s in a row, of whom each reaches only the next. The first tablet serves the console. Any thread. */
+/**
+ * Four {@link Attendant}s in a row, of whom each reaches only the next. The first tablet serves the console. Any
+ * thread.
+ */
 final class Cabin implements AutoCloseable {
     static final int LENGTH_METRES = 60;
     static final int WIDTH_METRES = 6;

@@ -12,7 +12,10 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Route;
 import java.util.List;
 
-/** The routes with which a person moves the attendants of the {@link Cabin}, and works on their tablets. Each responds with the whole cabin. */
+/**
+ * The routes with which a person moves the attendants of the {@link Cabin}, and works on their tablets. Each responds
+ * with the whole cabin.
+ */
 final class CabinRoutes {
     private static final String PATH = "/api/v5/demo/cabin";
 

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A link between two peers that can be cut: whoever dials it reaches the far end, and every byte is counted. Any thread. */
+/**
+ * A link between two peers that can be cut: whoever dials it reaches the far end, and every byte is counted. Any
+ * thread.
+ */
 public final class Cable implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cable.class);
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -91,7 +94,9 @@ public final class Cable implements AutoCloseable {
         return cut;
     }
 
-    /** Whether a connection runs through the cable now. After {@link #reconnect}, that takes until the dialer retries. */
+    /**
+     * Whether a connection runs through the cable now. After {@link #reconnect}, that takes until the dialer retries.
+     */
     boolean isConnected() {
         return !cut && !sockets.isEmpty();
     }

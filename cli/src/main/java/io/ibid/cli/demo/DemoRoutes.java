@@ -12,7 +12,10 @@ import io.ibid.server.routing.Route;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 
-/** The routes with which a person cuts the demo's links and edits the {@link Note} on its peers. Only the demo's server has them. */
+/**
+ * The routes with which a person cuts the demo's links and edits the {@link Note} on its peers. Only the demo's server
+ * has them.
+ */
 final class DemoRoutes {
     private final Network network;
 

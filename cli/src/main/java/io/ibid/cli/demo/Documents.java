@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/** The real documents that the demo syncs: which browser has which feature of the web since when (origin and licence beside the file). */
+/**
+ * The real documents that the demo syncs: which browser has which feature of the web since when (origin and licence
+ * beside the file).
+ */
 final class Documents {
     static final String COLLECTION = "features";
 

@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * The members of the demo and their cables. The server is the middle of a star; Ben hangs behind Anna and reaches everybody else only
- * through her:
+ * The members of the demo and their cables. The server is the middle of a star; Ben hangs behind Anna and reaches
+ * everybody else only through her:
  *
  * <pre>
  *   ben ── anna ── server ── carla

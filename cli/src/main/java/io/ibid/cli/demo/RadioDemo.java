@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ./ibid demo --radio}: orders spread through the {@link Cabin}, and one attendant leaves the range and catches up. */
+/**
+ * {@code ./ibid demo --radio}: orders spread through the {@link Cabin}, and one attendant leaves the range and catches
+ * up.
+ */
 final class RadioDemo {
     private static final long STEP_TIMEOUT_MS = 120_000;
     private static final long POLL_MS = 50;

@@ -4,7 +4,10 @@ import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.Arrays;
 
-/** Measures how long an edit takes from one end of the network to the other, asking the far end over HTTP until it shows it. */
+/**
+ * Measures how long an edit takes from one end of the network to the other, asking the far end over HTTP until it shows
+ * it.
+ */
 final class RoundTrips {
     private static final String ID = "css.properties.width";
     private static final long LIMIT_MS = 30_000;

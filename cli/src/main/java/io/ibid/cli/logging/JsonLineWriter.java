@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.Writer;
 import java.time.Instant;
 
-/** Turns the notes and errors that a command prints into JSON events, so that stderr holds nothing else. Each flush ends an event. */
+/**
+ * Turns the notes and errors that a command prints into JSON events, so that stderr holds nothing else. Each flush ends
+ * an event.
+ */
 final class JsonLineWriter extends Writer {
     private final Writer target;
     private final StringBuilder pending = new StringBuilder();

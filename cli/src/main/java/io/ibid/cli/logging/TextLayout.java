@@ -9,8 +9,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 
 /**
- * Writes each event as exactly one line of text. A message may quote what a client sent, so line breaks and control characters are
- * escaped: they could forge a line, or reach a terminal.
+ * Writes each event as exactly one line of text. A message may quote what a client sent, so line breaks and control
+ * characters are escaped: they could forge a line, or reach a terminal.
  */
 public final class TextLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");

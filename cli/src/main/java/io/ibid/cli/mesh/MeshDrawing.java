@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws the response of {@code GET /api/v5/mesh} as a tree of the shortest paths from the peer that was asked. The links that the tree
- * leaves out are named in the last column.
+ * Draws the response of {@code GET /api/v5/mesh} as a tree of the shortest paths from the peer that was asked. The
+ * links that the tree leaves out are named in the last column.
  *
  * <pre>
  * till-1 (this peer)

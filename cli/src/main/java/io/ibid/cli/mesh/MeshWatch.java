@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 
-/** {@code status --watch}: asks for the mesh and its findings every second. It continues asking while the peer does not respond. */
+/**
+ * {@code status --watch}: asks for the mesh and its findings every second. It continues asking while the peer does not
+ * respond.
+ */
 public final class MeshWatch {
     private static final long INTERVAL_MS = 1_000;
     private static final long KEY_WAIT_MS = 100;
@@ -51,7 +54,10 @@ public final class MeshWatch {
         this.first = source.get();
     }
 
-    /** Uses the whole screen if there is one, until the user stops it. Otherwise prints the state whenever it changes, and never returns. */
+    /**
+     * Uses the whole screen if there is one, until the user stops it. Otherwise prints the state whenever it changes,
+     * and never returns.
+     */
     public void run(String title, boolean isJson, PrintWriter out, PrintWriter err) {
         if (!isJson && Console.isInteractive() && drawsOnTerminal(title)) {
             return;
@@ -77,7 +83,10 @@ public final class MeshWatch {
         };
     }
 
-    /** Returns false at once if the terminal cannot move its cursor. Polls on another thread, so that a slow peer does not delay the keys. */
+    /**
+     * Returns false at once if the terminal cannot move its cursor. Polls on another thread, so that a slow peer does
+     * not delay the keys.
+     */
     private boolean drawsOnTerminal(String title) {
         try (Terminal terminal = FullScreen.systemTerminal()) {
             if (!FullScreen.isSupportedBy(terminal)) {

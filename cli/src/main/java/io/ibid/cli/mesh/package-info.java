@@ -1,4 +1,7 @@
-/** Shows the mesh and its diagnosis in a terminal, for {@code status} and {@code doctor}. All that remote peers say is untrusted text. */
+/**
+ * Shows the mesh and its diagnosis in a terminal, for {@code status} and {@code doctor}. All that remote peers say is
+ * untrusted text.
+ */
 @NullMarked
 package io.ibid.cli.mesh;
 

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** What {@code --data DIR} names: a data folder with {@code DIR/<database id>}, or the folder of one database, such as an app's. */
+/**
+ * What {@code --data DIR} names: a data folder with {@code DIR/<database id>}, or the folder of one database, such as
+ * an app's.
+ */
 public final class DataFolder {
     /** The database when none is named. */
     public static final String DATABASE = "demo";
@@ -25,7 +28,10 @@ public final class DataFolder {
                 || !DatabaseDirectory.databaseIdOf(folder).isEmpty();
     }
 
-    /** The value of {@code --database}; null if it is only the default, which yields to the id of a database's own folder. */
+    /**
+     * The value of {@code --database}; null if it is only the default, which yields to the id of a database's own
+     * folder.
+     */
     public static @Nullable String named(String databaseId, CommandSpec command) {
         ParseResult parsed = command.commandLine().getParseResult();
         boolean isNamed = !databaseId.equals(DATABASE) || (parsed != null && parsed.hasMatchedOption("--database"));
@@ -47,14 +53,20 @@ public final class DataFolder {
         return isDatabase(root) ? new Found(root, databaseId == null ? idOf(root) : id) : new Found(nested, id);
     }
 
-    /** As {@link #find}, and DIR may also be where an app keeps its default folder. A server must not take that over unasked. */
+    /**
+     * As {@link #find}, and DIR may also be where an app keeps its default folder. A server must not take that over
+     * unasked.
+     */
     public static Found findAlsoOfApp(String data, @Nullable String databaseId) {
         Found found = find(data, databaseId);
         Path ofApp = path(data).resolve(DatabaseDirectory.APP_PREFIX + found.databaseId());
         return !isDatabase(found.folder()) && isDatabase(ofApp) ? new Found(ofApp, found.databaseId()) : found;
     }
 
-    /** The id in a database's marker. If that is damaged, the folder's name is the best guess, which the opening verifies. */
+    /**
+     * The id in a database's marker. If that is damaged, the folder's name is the best guess, which the opening
+     * verifies.
+     */
     public static String idOf(Path folder) {
         String marked = DatabaseDirectory.databaseIdOf(folder);
         if (!marked.isEmpty()) {

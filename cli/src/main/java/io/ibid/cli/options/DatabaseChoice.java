@@ -128,7 +128,10 @@ public final class DatabaseChoice {
         return encryption.isGiven();
     }
 
-    /** A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a folder. */
+    /**
+     * A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a
+     * folder.
+     */
     @Nullable
     public ApiClient api() {
         return folder() == null ? server.connect(database) : null;

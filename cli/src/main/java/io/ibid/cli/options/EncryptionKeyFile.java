@@ -15,7 +15,10 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** A file with an encryption key: 64 hexadecimal digits, base64, or the 32 bytes themselves. No error quotes its content. */
+/**
+ * A file with an encryption key: 64 hexadecimal digits, base64, or the 32 bytes themselves. No error quotes its
+ * content.
+ */
 public final class EncryptionKeyFile {
     /** More than any key takes, with blanks and in UTF-32. */
     private static final int READ_BYTES = 4 << 10;

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code serve} and {@code peer} that say which requests the HTTP port accepts: from where, how often, and how large. */
+/**
+ * The options of {@code serve} and {@code peer} that say which requests the HTTP port accepts: from where, how often,
+ * and how large.
+ */
 public final class TrafficOptions {
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,11}) ?(?:([kmg])(?:i?b)?|b)?");
 

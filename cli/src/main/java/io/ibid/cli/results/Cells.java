@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Texts as they stand in a terminal. Widths are counted in terminal cells, where one character of an East Asian script takes two and a
- * combining mark none.
+ * Texts as they stand in a terminal. Widths are counted in terminal cells, where one character of an East Asian script
+ * takes two and a combining mark none.
  */
 public final class Cells {
     private static final String ELLIPSIS = "…";
@@ -42,7 +42,10 @@ public final class Cells {
         return toTheRight ? blanks + text : text + blanks;
     }
 
-    /** The text in lines of at most so many cells; when there are more than so many lines, the last one ends with an ellipsis. */
+    /**
+     * The text in lines of at most so many cells; when there are more than so many lines, the last one ends with an
+     * ellipsis.
+     */
     static List<String> wrap(String text, int cells, int linesMax) {
         List<String> lines = new ArrayList<>();
         int start = 0;

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which order a result's fields stand side by side: as a SELECT or RETURNING lists them, then {@code _id}, then the others by name.
- * Rows themselves have no order of fields.
+ * In which order a result's fields stand side by side: as a SELECT or RETURNING lists them, then {@code _id}, then the
+ * others by name. Rows themselves have no order of fields.
  */
 public final class ColumnOrder {
     private final SequencedSet<String> listed;

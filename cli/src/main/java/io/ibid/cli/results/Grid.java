@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How wide the columns of a table are. Each is as wide as its widest cell while all fit into the terminal; otherwise the widest ones
- * give way. Where nothing limits the line, such as in a pipe, nothing is cut, and a cell that is much longer than others only pushes
- * its own line out of line.
+ * How wide the columns of a table are. Each is as wide as its widest cell while all fit into the terminal; otherwise
+ * the widest ones give way. Where nothing limits the line, such as in a pipe, nothing is cut, and a cell that is much
+ * longer than others only pushes its own line out of line.
  */
 final class Grid {
     static final String GAP = "  ";

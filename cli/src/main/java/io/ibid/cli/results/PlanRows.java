@@ -4,7 +4,10 @@ import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** Draws plans and advice where rows hold some, as those of EXPLAIN and ADVISE and the last one of PROFILE do; others go on to a table. */
+/**
+ * Draws plans and advice where rows hold some, as those of EXPLAIN and ADVISE and the last one of PROFILE do; others go
+ * on to a table.
+ */
 final class PlanRows implements RowPrinter {
     private final PrintWriter out;
     private final RowPrinter others;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A few rows in columns that fit the terminal; what does not fit into a cell ends with an ellipsis. Numbers stand to the right. */
+/**
+ * A few rows in columns that fit the terminal; what does not fit into a cell ends with an ellipsis. Numbers stand to
+ * the right.
+ */
 public final class Table {
     private final List<String> names;
     private final List<List<String>> cells = new ArrayList<>();

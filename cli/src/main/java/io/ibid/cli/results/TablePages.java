@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A table of any length. The widths of its columns are found page by page, so that only one page is in memory; a field that first
- * appears on a later page gets a column there, below a new header. When the terminal is too narrow for the columns, each row is
- * printed as a record, one field a line.
+ * A table of any length. The widths of its columns are found page by page, so that only one page is in memory; a field
+ * that first appears on a later page gets a column there, below a new header. When the terminal is too narrow for the
+ * columns, each row is printed as a record, one field a line.
  */
 final class TablePages implements RowPrinter {
     private static final int PAGE_ROWS = 500;
@@ -85,7 +85,10 @@ final class TablePages implements RowPrinter {
         charactersOfPage = 0;
     }
 
-    /** Adds the fields that this page has and no page before had; a column is one of numbers as long as nothing else was in it. */
+    /**
+     * Adds the fields that this page has and no page before had; a column is one of numbers as long as nothing else was
+     * in it.
+     */
     private void extendNames() {
         List<String> all = new ArrayList<>(names);
         order.of(page).stream().filter(name -> !all.contains(name)).forEach(all::add);

@@ -79,7 +79,9 @@ final class ConnectOptions {
         return connect.stream().anyMatch(ServerAddress::isUrl);
     }
 
-    /** Checks the options of a small peer before anything is opened, and returns what applies them to the open database. */
+    /**
+     * Checks the options of a small peer before anything is opened, and returns what applies them to the open database.
+     */
     Consumer<OpenDatabase> forPeer(boolean hasSharedKey, String devToken) {
         List<ServerAddress> servers = servers();
         connect.forEach(address -> requireAllowed(address, hasSharedKey, servers.size()));

@@ -19,7 +19,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options with which {@code serve} and {@code peer} run as a service: name, system parameters, log and shutdown. */
+/**
+ * The options with which {@code serve} and {@code peer} run as a service: name, system parameters, log and shutdown.
+ */
 final class ProcessOptions {
     @Option(
             names = "--device-name",

@@ -22,8 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ready line and the shutdown of {@code serve} and {@code peer}. What is open is closed in reverse order, so that a client never meets a
- * closed database behind an open port.
+ * The ready line and the shutdown of {@code serve} and {@code peer}. What is open is closed in reverse order, so that a
+ * client never meets a closed database behind an open port.
  */
 final class ServiceLifecycle implements AutoCloseable {
     private final DatabaseOptions main;

@@ -21,7 +21,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
+/**
+ * The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over
+ * HTTP.
+ */
 final class ServingOptions {
     private static final String KEYGEN_HINT = "; use the key file of the other peers, or create one with: "
             + Installation.CURRENT.program() + " keygen FILE";
@@ -44,7 +47,10 @@ final class ServingOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    /** {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another server. */
+    /**
+     * {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another
+     * server.
+     */
     @Option(
             names = "--api-key",
             paramLabel = "KEY",

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One database that this process serves until the process is stopped: what a single server and a peer have in common. */
+/**
+ * One database that this process serves until the process is stopped: what a single server and a peer have in common.
+ */
 final class ServingProcess implements AutoCloseable {
     private final ServiceLifecycle lifecycle;
     private final OpenDatabase database;

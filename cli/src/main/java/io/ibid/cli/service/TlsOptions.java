@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code serve} and {@code peer} that say whether the HTTP port uses TLS, and with which certificate. */
+/**
+ * The options of {@code serve} and {@code peer} that say whether the HTTP port uses TLS, and with which certificate.
+ */
 final class TlsOptions {
     @Option(
             names = "--tls-cert",

@@ -1,4 +1,7 @@
-/** The commands that run until they are stopped, {@code serve}, {@code peer} and {@code kafka}, with their options and keys. */
+/**
+ * The commands that run until they are stopped, {@code serve}, {@code peer} and {@code kafka}, with their options and
+ * keys.
+ */
 @NullMarked
 package io.ibid.cli.service;
 

@@ -8,8 +8,9 @@ import io.ibid.core.query.syntax.Trees;
 import java.util.List;
 
 /**
- * Whether what was typed so far can be run. A statement that writes waits for its semicolon: {@code DELETE FROM cars} is whole, but its
- * WHERE may be on the next line. Any other statement runs as soon as it is whole, or after an empty line, so that its error is shown.
+ * Whether what was typed so far can be run. A statement that writes waits for its semicolon: {@code DELETE FROM cars}
+ * is whole, but its WHERE may be on the next line. Any other statement runs as soon as it is whole, or after an empty
+ * line, so that its error is shown.
  */
 final class Completeness {
     private Completeness() {}

@@ -9,8 +9,8 @@ import org.jline.reader.LineReaderBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where what was entered is kept for the next time: {@code ~/.ibid_history}, or the file that IBID_HISTORY names; none when that is
- * empty. Statements hold data, so nobody else may read it.
+ * Where what was entered is kept for the next time: {@code ~/.ibid_history}, or the file that IBID_HISTORY names; none
+ * when that is empty. Statements hold data, so nobody else may read it.
  */
 record HistoryFile(@Nullable Path path) {
     private static final int LINES_MAX = 5_000;

@@ -8,7 +8,9 @@ interface Screen {
 
     PrintWriter out();
 
-    /** For errors and warnings; on a terminal the same as {@link #out()}, so that they stand below what they belong to. */
+    /**
+     * For errors and warnings; on a terminal the same as {@link #out()}, so that they stand below what they belong to.
+     */
     PrintWriter err();
 
     /** The width of the terminal now, {@link Integer#MAX_VALUE} when nothing limits the line. */

@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.io.Reader;
 
 /**
- * Reads what to run from a stream. A semicolon or the end of the stream ends a statement; a line that begins with a dot where a statement
- * could begin is a dot command. The first error ends the script.
+ * Reads what to run from a stream. A semicolon or the end of the stream ends a statement; a line that begins with a dot
+ * where a statement could begin is a dot command. The first error ends the script.
  *
- * <p>An empty line ends a statement that only reads. A statement that writes continues after it, since its WHERE may follow, unless the
- * statement is whole and the next line begins another one.
+ * <p>An empty line ends a statement that only reads. A statement that writes continues after it, since its WHERE may
+ * follow, unless the statement is whole and the next line begins another one.
  */
 final class Script {
     private static final int STATEMENT_CHARACTERS_MAX = 4 << 20;

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Runs what was entered, one entry after another, and remembers between them how to print and what the parameters are. One thread;
- * only {@link #interrupt()} may come from another one.
+ * Runs what was entered, one entry after another, and remembers between them how to print and what the parameters are.
+ * One thread; only {@link #interrupt()} may come from another one.
  */
 final class Session {
     private final StatementClient client;

@@ -14,7 +14,10 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
-/** Completes what can stand at the cursor: commands, statements, collections after FROM, else fields, functions and keywords. */
+/**
+ * Completes what can stand at the cursor: commands, statements, collections after FROM, else fields, functions and
+ * keywords.
+ */
 final class ShellCompleter implements Completer {
     private static final List<String> STATEMENTS = List.of(
             "SELECT",
@@ -119,7 +122,10 @@ final class ShellCompleter implements Completer {
         return keywords;
     }
 
-    /** The collections whose fields can stand in the statement, by what stands in front of a path: nothing, or an alias and a dot. */
+    /**
+     * The collections whose fields can stand in the statement, by what stands in front of a path: nothing, or an alias
+     * and a dot.
+     */
     private static SortedMap<String, String> fields(String statement) {
         SortedMap<String, String> collections = new TreeMap<>();
         Matcher matcher = COLLECTION.matcher(statement);

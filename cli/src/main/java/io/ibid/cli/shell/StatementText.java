@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Where statements end in a string that may hold several or none. It only follows strings, quoted names and comments; everything else is
- * for the parser.
+ * Where statements end in a string that may hold several or none. It only follows strings, quoted names and comments;
+ * everything else is for the parser.
  */
 final class StatementText {
     private static final Set<String> WRITING =
@@ -25,11 +25,14 @@ final class StatementText {
      *
      * @param semicolon where the first semicolon is that ends a statement; negative when there is none
      * @param codeEnd where the last thing before it ends that is neither blank nor comment; 0 when there is none
-     * @param closedTo where the string, quoted name or comment begins that does not end; the text's length when there is none
+     * @param closedTo where the string, quoted name or comment begins that does not end; the text's length when there
+     *     is none
      */
     record Found(int semicolon, int codeEnd, int closedTo) {}
 
-    /** Looks for the end of the first statement, from a place on that is not within a string, quoted name or comment. */
+    /**
+     * Looks for the end of the first statement, from a place on that is not within a string, quoted name or comment.
+     */
     static Found scan(CharSequence text, int from) {
         StatementText scan = new StatementText(text, from);
         int codeEnd = 0;
@@ -54,7 +57,10 @@ final class StatementText {
         return found.codeEnd() == 0 && (found.semicolon() < 0 || isBlank(text.substring(found.semicolon() + 1)));
     }
 
-    /** Whether the first statement of the text changes documents, indexes or settings, judged by its first words. It may be unfinished. */
+    /**
+     * Whether the first statement of the text changes documents, indexes or settings, judged by its first words. It may
+     * be unfinished.
+     */
     static boolean writes(String text) {
         StatementText words = new StatementText(text, 0);
         String first = words.nextWord();

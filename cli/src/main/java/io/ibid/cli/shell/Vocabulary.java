@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The words that can be completed: those of the language, collections, and the fields that some documents of a collection have. What
- * was asked for is kept for a few seconds; a database that does not answer soon has nothing to offer.
+ * The words that can be completed: those of the language, collections, and the fields that some documents of a
+ * collection have. What was asked for is kept for a few seconds; a database that does not answer soon has nothing to
+ * offer.
  */
 final class Vocabulary {
     private static final int SAMPLE = 50;

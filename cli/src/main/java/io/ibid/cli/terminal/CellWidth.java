@@ -2,7 +2,9 @@ package io.ibid.cli.terminal;
 
 import org.jline.utils.WCWidth;
 
-/** How many cells of a terminal a string takes: two for a character of an East Asian script, none for a combining mark. */
+/**
+ * How many cells of a terminal a string takes: two for a character of an East Asian script, none for a combining mark.
+ */
 public final class CellWidth {
 
     private CellWidth() {}

@@ -10,8 +10,8 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the launcher knows of the terminal. A JVM cannot tell cheaply which of its streams are terminals, a shell can; it passes
- * system properties. Output is UTF-8 whatever the locale, because documents are.
+ * What the launcher knows of the terminal. A JVM cannot tell cheaply which of its streams are terminals, a shell can;
+ * it passes system properties. Output is UTF-8 whatever the locale, because documents are.
  */
 public final class Console {
     private Console() {}
@@ -40,7 +40,10 @@ public final class Console {
         return Boolean.getBoolean("ibid.interactive") || detectsTerminal();
     }
 
-    /** The launcher for Windows cannot test its streams. It selects the JDK's basic console, which exists only at a terminal. */
+    /**
+     * The launcher for Windows cannot test its streams. It selects the JDK's basic console, which exists only at a
+     * terminal.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean detectsTerminal() {
         return Boolean.getBoolean("ibid.detectTerminal") && System.console() != null;
@@ -68,8 +71,8 @@ public final class Console {
     }
 
     /**
-     * A message as a terminal may show it. If its last line is a caret below a place in the line before, the caret moves with that place:
-     * messages count characters, and wide or escaped ones take several cells.
+     * A message as a terminal may show it. If its last line is a caret below a place in the line before, the caret
+     * moves with that place: messages count characters, and wide or escaped ones take several cells.
      */
     public static String aligned(String sentence) {
         int caret = sentence.lastIndexOf('\n') + 1;

@@ -18,8 +18,8 @@ import org.jline.utils.Display;
 import org.jline.utils.InfoCmp.Capability;
 
 /**
- * A title, a body and a footer on the whole screen of a terminal, redrawn where they change and when the window is resized. Closing brings
- * back what was on the screen before. Thread-safe.
+ * A title, a body and a footer on the whole screen of a terminal, redrawn where they change and when the window is
+ * resized. Closing brings back what was on the screen before. Thread-safe.
  */
 public final class FullScreen implements AutoCloseable {
     private static final int END_OF_TEXT = 3; // Ctrl-C where the terminal makes no signal of it
@@ -54,7 +54,10 @@ public final class FullScreen implements AutoCloseable {
         this.previousResizeHandler = terminal.handle(Terminal.Signal.WINCH, signal -> draw());
     }
 
-    /** Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does it, or JNI on Windows. */
+    /**
+     * Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does
+     * it, or JNI on Windows.
+     */
     public static Terminal systemTerminal() throws IOException {
         // Otherwise JLine draws lines in the VT100 character set, which some UTF-8 terminals show as letters.
         System.setProperty(TerminalBuilder.PROP_DISABLE_ALTERNATE_CHARSET, "true");

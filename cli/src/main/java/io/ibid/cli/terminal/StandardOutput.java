@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 
-/** Fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} keeps an {@link IOException} to itself. */
+/**
+ * Fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} keeps an {@link IOException} to itself.
+ */
 final class StandardOutput extends OutputStream {
     static final Path PATH = Path.of("/dev/stdout");
 

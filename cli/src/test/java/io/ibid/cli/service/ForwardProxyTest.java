@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An app logs in and syncs through a proxy that demands a password. It has a JVM of its own, since proxies are set for a whole JVM. */
+/**
+ * An app logs in and syncs through a proxy that demands a password. It has a JVM of its own, since proxies are set for
+ * a whole JVM.
+ */
 @Tag("slow")
 final class ForwardProxyTest {
     private static final String PASSWORD = "open:sesame";

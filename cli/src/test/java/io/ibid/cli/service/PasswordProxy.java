@@ -13,7 +13,10 @@ import java.util.Base64;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A forward proxy on loopback that demands a password, and leads every tunnel to one port of loopback, whatever host it names. */
+/**
+ * A forward proxy on loopback that demands a password, and leads every tunnel to one port of loopback, whatever host it
+ * names.
+ */
 final class PasswordProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

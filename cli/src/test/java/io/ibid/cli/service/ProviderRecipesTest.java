@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the guide's recipes with mock tokens of each provider's shape. The keys come from loopback, so no provider is contacted. */
+/**
+ * Runs the guide's recipes with mock tokens of each provider's shape. The keys come from loopback, so no provider is
+ * contacted.
+ */
 @Tag("slow")
 final class ProviderRecipesTest {
     private static RSAKey key;

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** A server in this process with the login options of {@code serve}. It holds a product, and an order of the north and of the south. */
+/**
+ * A server in this process with the login options of {@code serve}. It holds a product, and an order of the north and
+ * of the south.
+ */
 final class ServerWithLogins implements AutoCloseable {
     final OpenDatabase database;
     final Server server;

@@ -104,7 +104,10 @@ final class Typist implements AutoCloseable {
         return count;
     }
 
-    /** What the screen shows, without what is blank at the end of its lines and below them, but for the blank of a prompt. */
+    /**
+     * What the screen shows, without what is blank at the end of its lines and below them, but for the blank of a
+     * prompt.
+     */
     String shown() {
         StringBuilder text = new StringBuilder();
         screen.toString().lines().forEach(line -> text.append('\n').append(line.stripTrailing()));
@@ -129,7 +132,10 @@ final class Typist implements AutoCloseable {
         terminal.raise(Terminal.Signal.INT);
     }
 
-    /** Leaves. What stands on the line is thrown away by a key, not by Ctrl-C, which would overtake what is typed after it. */
+    /**
+     * Leaves. What stands on the line is thrown away by a key, not by Ctrl-C, which would overtake what is typed after
+     * it.
+     */
     @Override
     public void close() throws IOException {
         if (shell.isAlive()) {

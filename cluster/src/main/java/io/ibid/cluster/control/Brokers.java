@@ -29,7 +29,8 @@ final class Brokers {
     /**
      * A client that has reached a broker, and whose calls all have a time limit.
      *
-     * @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of no use
+     * @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of
+     *     no use
      */
     static Admin connect(KafkaSettings kafka) {
         Map<String, Object> config = kafka.admin("topics");

@@ -29,7 +29,8 @@ public sealed interface ControlRecord {
     record Constant(String name, String value) implements ControlRecord {}
 
     /**
-     * Stops a database on all servers until a {@link Replace}, because a replica has found that its log has lost records.
+     * Stops a database on all servers until a {@link Replace}, because a replica has found that its log has lost
+     * records.
      *
      * @param server the name and the URL of that replica's server
      * @param offset how far that replica had read

@@ -44,8 +44,8 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Names, creates, checks and deletes the topics of one cluster. Thread-safe. Calls block for a limited time, and throw {@code
- * cluster/unavailable} if Kafka does not respond or refuses.
+ * Names, creates, checks and deletes the topics of one cluster. Thread-safe. Calls block for a limited time, and throw
+ * {@code cluster/unavailable} if Kafka does not respond or refuses.
  */
 public final class Topics implements AutoCloseable {
     private static final Pattern CONTROL_TOPIC = Pattern.compile("ibid-([0-9a-f]{16})-control");
@@ -60,7 +60,10 @@ public final class Topics implements AutoCloseable {
     private final Admin admin;
     private final String clusterId;
 
-    /** @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of no use */
+    /**
+     * @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of
+     *     no use
+     */
     public Topics(KafkaSettings kafka, ClusterKey key) {
         this.admin = Brokers.connect(kafka);
         this.clusterId = key.clusterId();
@@ -96,7 +99,10 @@ public final class Topics implements AutoCloseable {
         return topic;
     }
 
-    /** Creates a topic unless it exists: with three replicas, or as many as there are brokers. A broker that is down counts. */
+    /**
+     * Creates a topic unless it exists: with three replicas, or as many as there are brokers. A broker that is down
+     * counts.
+     */
     public void create(String topic) {
         for (int replicas = REPLICAS; ; replicas--) {
             try {

@@ -29,10 +29,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends events to a topic with {@code acks=all}, keyed by document. {@code requeryRequired} goes to every partition, because each may have
- * another consumer.
+ * Appends events to a topic with {@code acks=all}, keyed by document. {@code requeryRequired} goes to every partition,
+ * because each may have another consumer.
  *
- * <p>No record overtakes one that fails: each broker has one request in flight, and the first failure closes the producer from its own thread.
+ * <p>No record overtakes one that fails: each broker has one request in flight, and the first failure closes the
+ * producer from its own thread.
  */
 final class KafkaSink implements Sink {
     private static final byte[] REQUERY_KEY = "{\"type\":\"requeryRequired\"}".getBytes(StandardCharsets.UTF_8);
@@ -50,7 +51,10 @@ final class KafkaSink implements Sink {
     private final int partitions;
     private @Nullable Producer<byte[], byte[]> producer;
 
-    /** Until the producer has succeeded it sends one event, so that retrying an event that Kafka rejects repeats no others. */
+    /**
+     * Until the producer has succeeded it sends one event, so that retrying an event that Kafka rejects repeats no
+     * others.
+     */
     private boolean isProbing;
 
     KafkaSink(KafkaSettings settings, String topic, int partitions) {
@@ -171,7 +175,10 @@ final class KafkaSink implements Sink {
         return confirmed;
     }
 
-    /** A record must not join the batch of a large one: if the topic rejects that batch, Kafka's client splits and resends it in a tight loop. */
+    /**
+     * A record must not join the batch of a large one: if the topic rejects that batch, Kafka's client splits and
+     * resends it in a tight loop.
+     */
     private static int upToFirstLarge(List<FeedEvent> events) {
         long small = events.stream()
                 .takeWhile(event -> event.sizeBytes() <= BATCH_BYTES)

@@ -1,4 +1,7 @@
-/** Delivers change feeds to Kafka topics, on a single server as in a cluster. The server finds {@link io.ibid.cluster.feed.KafkaSinkType} as a service. */
+/**
+ * Delivers change feeds to Kafka topics, on a single server as in a cluster. The server finds
+ * {@link io.ibid.cluster.feed.KafkaSinkType} as a service.
+ */
 @NullMarked
 package io.ibid.cluster.feed;
 

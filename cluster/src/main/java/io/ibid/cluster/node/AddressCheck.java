@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Tries each new server until it has responded once. One that stays in the group and never responds has a wrong address. One thread. */
+/**
+ * Tries each new server until it has responded once. One that stays in the group and never responds has a wrong
+ * address. One thread.
+ */
 final class AddressCheck {
     /** A server that has died leaves the group sooner. */
     private static final int FAILURES_TO_WARN = 3;

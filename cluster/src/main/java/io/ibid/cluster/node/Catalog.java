@@ -75,7 +75,9 @@ final class Catalog implements Agreement {
         }
     }
 
-    /** Checks a topic as {@link #requireOriginal} and {@link Topics#requireSafe} do, and records its id the first time. */
+    /**
+     * Checks a topic as {@link #requireOriginal} and {@link Topics#requireSafe} do, and records its id the first time.
+     */
     List<String> requireSafe(String topic) {
         String id = requireOriginal(topic);
         List<String> risks = topics.requireSafe(topic);
@@ -97,7 +99,10 @@ final class Catalog implements Agreement {
         return id;
     }
 
-    /** When all topics are copied to other brokers, the control topic gets a new id too, and the recorded ids no longer apply. */
+    /**
+     * When all topics are copied to other brokers, the control topic gets a new id too, and the recorded ids no longer
+     * apply.
+     */
     private String idName(String topic) {
         return "topic-id " + controlTopicId + " " + topic;
     }

@@ -34,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's place in a cluster on Kafka. {@link #open} it, start a {@code Server} with it, and close it after that server. Thread-safe.
+ * One server's place in a cluster on Kafka. {@link #open} it, start a {@code Server} with it, and close it after that
+ * server. Thread-safe.
  */
 public final class ClusterNode implements Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
@@ -59,8 +60,8 @@ public final class ClusterNode implements Cluster, AutoCloseable {
     }
 
     /**
-     * Founds or joins the cluster, with the data of a single server if the folder holds any. A server that has been in the cluster before
-     * waits for Kafka as long as it takes.
+     * Founds or joins the cluster, with the data of a single server if the folder holds any. A server that has been in
+     * the cluster before waits for Kafka as long as it takes.
      *
      * @throws IbidException if Kafka is unreachable or unsafe, or the folder and the cluster do not belong together
      */
@@ -86,8 +87,8 @@ public final class ClusterNode implements Cluster, AutoCloseable {
     }
 
     /**
-     * Waits until the server is in the cluster and can serve its main database, by leading or by forwarding. If that database is halted,
-     * the server only needs to be in the cluster, where an operator can reach it.
+     * Waits until the server is in the cluster and can serve its main database, by leading or by forwarding. If that
+     * database is halted, the server only needs to be in the cluster, where an operator can reach it.
      *
      * @throws IbidException if it would wait in vain
      */

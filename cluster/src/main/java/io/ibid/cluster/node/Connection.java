@@ -6,7 +6,9 @@ import io.ibid.cluster.objects.ClusterObjects;
 import io.ibid.cluster.replica.KafkaLog;
 import io.ibid.core.error.IbidException;
 
-/** What a server shares with the rest of its cluster: the topics, the control topic's contents, and the object store. */
+/**
+ * What a server shares with the rest of its cluster: the topics, the control topic's contents, and the object store.
+ */
 record Connection(Topics topics, ControlLog log, Catalog catalog, ClusterObjects objects) implements AutoCloseable {
 
     /** Founds or joins the cluster. Afterwards the main database exists, and each database has a folder. */

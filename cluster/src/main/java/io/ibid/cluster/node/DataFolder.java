@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folders of this server's replicas. The only folder that it ever deletes is one whose marker names a dropped database. */
+/**
+ * The folders of this server's replicas. The only folder that it ever deletes is one whose marker names a dropped
+ * database.
+ */
 record DataFolder(NodeOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what dropped databases leave behind. The server that drops a database deletes its topic and objects. Every server does so again
- * a little later, and after each start, because that server may have died, or a paused leader may have made the brokers create the topic anew.
+ * Deletes what dropped databases leave behind. The server that drops a database deletes its topic and objects. Every
+ * server does so again a little later, and after each start, because that server may have died, or a paused leader may
+ * have made the brokers create the topic anew.
  */
 final class DroppedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedDatabases.class);
@@ -36,7 +37,8 @@ final class DroppedDatabases {
     }
 
     /**
-     * Deletes the folders of newly dropped databases, and purges what is due, which includes the topics that recoveries have replaced. One thread.
+     * Deletes the folders of newly dropped databases, and purges what is due, which includes the topics that recoveries
+     * have replaced. One thread.
      *
      * @param state this server has closed the replicas of the topics that are no longer in it
      */

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a replica of every database of the cluster on this server. One thread calls {@link #reconcile}; the other methods are thread-safe. */
+/**
+ * Keeps a replica of every database of the cluster on this server. One thread calls {@link #reconcile}; the other
+ * methods are thread-safe.
+ */
 final class LocalReplicas implements Membership.Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(30);
@@ -110,7 +113,10 @@ final class LocalReplicas implements Membership.Replicas {
         }
     }
 
-    /** Stops leading for good, and waits until no database is served. The replicas keep following, so that requests can be forwarded. */
+    /**
+     * Stops leading for good, and waits until no database is served. The replicas keep following, so that requests can
+     * be forwarded.
+     */
     void resignAll() {
         List<CompletableFuture<Void>> resignations;
         synchronized (this) {
@@ -120,7 +126,10 @@ final class LocalReplicas implements Membership.Replicas {
         resignations.forEach(CompletableFuture::join);
     }
 
-    /** Closes the replicas of dropped and replaced topics, opens those of new ones, replaces those that have failed, and reports divergence. */
+    /**
+     * Closes the replicas of dropped and replaced topics, opens those of new ones, replaces those that have failed, and
+     * reports divergence.
+     */
     void reconcile() {
         ControlState state = catalog.state();
         List<ReplicaSlot> obsolete = slots.values().stream()

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of a node that runs once the server's ports are open: replicas, membership and their upkeep. Thread-safe. */
+/**
+ * The part of a node that runs once the server's ports are open: replicas, membership and their upkeep. Thread-safe.
+ */
 final class Participation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
 

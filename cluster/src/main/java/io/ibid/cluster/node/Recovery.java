@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out an operator's decision about a halted database. The chosen history is copied into a new topic, and one control record then puts
- * that topic in the place of the old one. Until that record nothing has changed, so a recovery that fails can be repeated, with either choice.
- * Thread-safe.
+ * Carries out an operator's decision about a halted database. The chosen history is copied into a new topic, and one
+ * control record then puts that topic in the place of the old one. Until that record nothing has changed, so a recovery
+ * that fails can be repeated, with either choice. Thread-safe.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);

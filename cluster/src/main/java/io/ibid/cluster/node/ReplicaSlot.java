@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database on this server, from its creation to its drop. Placement can assign it before its replica has opened, and a replica that has
- * failed is replaced. Thread-safe; only {@link #close} blocks.
+ * One database on this server, from its creation to its drop. Placement can assign it before its replica has opened,
+ * and a replica that has failed is replaced. Thread-safe; only {@link #close} blocks.
  */
 final class ReplicaSlot {
     private static final Duration CUT_OFF_TENURE = Duration.ofSeconds(10);
@@ -104,8 +104,9 @@ final class ReplicaSlot {
     }
 
     /**
-     * A server may reach the group's coordinator but not the broker of this log, and must then offer the database to the others. If it gets the
-     * database back for lack of a better server, it keeps it for a while, so that rebalances do not follow each other at once.
+     * A server may reach the group's coordinator but not the broker of this log, and must then offer the database to
+     * the others. If it gets the database back for lack of a better server, it keeps it for a while, so that rebalances
+     * do not follow each other at once.
      */
     private boolean isCutOff() {
         return phase instanceof Open open

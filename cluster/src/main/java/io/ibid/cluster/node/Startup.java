@@ -35,7 +35,10 @@ final class Startup {
         data.checkEncryptionKey();
     }
 
-    /** Whether this server was in the cluster before. It then outlasts an outage of Kafka, while a new one more likely has a wrong address. */
+    /**
+     * Whether this server was in the cluster before. It then outlasts an outage of Kafka, while a new one more likely
+     * has a wrong address.
+     */
     boolean isRestart() {
         return marker != null;
     }
@@ -72,7 +75,9 @@ final class Startup {
         topics.requireSafe(topics.control());
     }
 
-    /** Gives the cluster this server's main database if it lacks it, and gives this server a folder for each database. */
+    /**
+     * Gives the cluster this server's main database if it lacks it, and gives this server a folder for each database.
+     */
     void prepareDatabases(Topics topics, Catalog catalog, ClusterObjects objects) {
         data.delete(catalog.state().droppedTopics());
         Join.run(options.main(), objects, new JoinTarget(topics, catalog));
@@ -111,7 +116,10 @@ final class Startup {
         }
     }
 
-    /** Only the main database's topic is checked here. A fault of another one fails that database alone, when its replica opens. */
+    /**
+     * Only the main database's topic is checked here. A fault of another one fails that database alone, when its
+     * replica opens.
+     */
     private static void requireSafe(Catalog catalog, Create main) {
         try {
             catalog.requireSafe(main.topic());

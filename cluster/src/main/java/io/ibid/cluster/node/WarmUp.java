@@ -10,7 +10,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs statements on a database in memory. A follower runs none, so it would otherwise load their classes in the middle of a failover. */
+/**
+ * Runs statements on a database in memory. A follower runs none, so it would otherwise load their classes in the middle
+ * of a failover.
+ */
 final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final List<String> STATEMENTS = List.of(

@@ -1,4 +1,7 @@
-/** One server of a cluster. {@link io.ibid.cluster.node.ClusterNode} connects the control topic, placement and replicas with the HTTP server. */
+/**
+ * One server of a cluster. {@link io.ibid.cluster.node.ClusterNode} connects the control topic, placement and replicas
+ * with the HTTP server.
+ */
 @NullMarked
 package io.ibid.cluster.node;
 

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads the attachment files that a replica lacks, so that a follower is warm and its folder passes the integrity check. One run at a
- * time.
+ * Downloads the attachment files that a replica lacks, so that a follower is warm and its folder passes the integrity
+ * check. One run at a time.
  */
 final class AttachmentMirror implements Runnable {
     /** Searching for missing files takes at most a fiftieth of one thread's time. */

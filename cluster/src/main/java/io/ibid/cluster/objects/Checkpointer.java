@@ -14,15 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's housekeeping for one database: when a checkpoint is due, it writes one, prunes the older ones, trims the log and collects
- * attachments. Each step is safe if this server was deposed meanwhile. One run at a time.
+ * The leader's housekeeping for one database: when a checkpoint is due, it writes one, prunes the older ones, trims the
+ * log and collects attachments. Each step is safe if this server was deposed meanwhile. One run at a time.
  */
 final class Checkpointer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A checkpoint that is dated this long after an erasure certainly lacks the content, whichever server's clock has dated it. */
+    /**
+     * A checkpoint that is dated this long after an erasure certainly lacks the content, whichever server's clock has
+     * dated it.
+     */
     private static final long CLOCK_MARGIN_MS = 60_000;
 
     private final String databaseId;
@@ -83,8 +86,8 @@ final class Checkpointer implements Runnable {
     }
 
     /**
-     * Reads add records to the log too, so its growth alone calls for a checkpoint only when it is large. An erased content leaves the log and
-     * the older checkpoint only with the second checkpoint after it.
+     * Reads add records to the log too, so its growth alone calls for a checkpoint only when it is large. An erased
+     * content leaves the log and the older checkpoint only with the second checkpoint after it.
      */
     private boolean isNeeded() {
         try (ConfirmedSnapshot now = replica.localSnapshot()) {
@@ -102,7 +105,10 @@ final class Checkpointer implements Runnable {
         coveredOffset = state.offset();
     }
 
-    /** Continues the previous leader's schedule, so that frequent restarts neither prevent checkpoints nor multiply them. */
+    /**
+     * Continues the previous leader's schedule, so that frequent restarts neither prevent checkpoints nor multiply
+     * them.
+     */
     private void resumeSchedule() {
         List<CheckpointName> existing = checkpoints.list();
         coveredOffset = -1;

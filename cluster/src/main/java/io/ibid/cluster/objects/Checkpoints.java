@@ -28,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoints of one database. A checkpoint has every entry of a store, so a replica that loads one has the same hash as the others.
- * Any number of servers may use them at once.
+ * The checkpoints of one database. A checkpoint has every entry of a store, so a replica that loads one has the same
+ * hash as the others. Any number of servers may use them at once.
  *
- * <p>The file is a version byte, then a zlib stream: each entry's key and value behind their 32-bit lengths, and -1 at the end.
+ * <p>The file is a version byte, then a zlib stream: each entry's key and value behind their 32-bit lengths, and -1 at
+ * the end.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
@@ -108,7 +109,8 @@ final class Checkpoints {
     /**
      * Loads a checkpoint into an empty storage, durably. A failure leaves a part of it there.
      *
-     * @throws IbidException {@code store/corrupt} if it is damaged or was deleted, {@code store/format} if a newer version wrote it
+     * @throws IbidException {@code store/corrupt} if it is damaged or was deleted, {@code store/format} if a newer
+     *     version wrote it
      */
     void readInto(CheckpointName name, Storage storage) {
         BatchedWrites writes = new BatchedWrites(storage);

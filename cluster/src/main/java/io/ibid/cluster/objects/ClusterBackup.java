@@ -9,7 +9,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** A backup of all databases of a cluster, from the replicas of any one server. It is the file that a single server would have written. */
+/**
+ * A backup of all databases of a cluster, from the replicas of any one server. It is the file that a single server
+ * would have written.
+ */
 public final class ClusterBackup {
     private ClusterBackup() {}
 

@@ -65,7 +65,8 @@ public final class ClusterObjects implements AutoCloseable {
     /**
      * @param settings null if this server has no object store
      * @param isRestart whether this server was in the cluster before, and so starts although the store fails
-     * @throws IbidException {@code store/backend} if the store is unreachable, or the cluster has a store and this is not it
+     * @throws IbidException {@code store/backend} if the store is unreachable, or the cluster has a store and this is
+     *     not it
      */
     public static ClusterObjects open(
             @Nullable ObjectStoreSettings settings,
@@ -112,7 +113,10 @@ public final class ClusterObjects implements AutoCloseable {
         return store.isConfigured() ? List.of() : List.of(NO_STORE);
     }
 
-    /** Deletes the objects of a dropped database in the background. Idempotent, so a later call completes what a failure left undone. */
+    /**
+     * Deletes the objects of a dropped database in the background. Idempotent, so a later call completes what a failure
+     * left undone.
+     */
     public void drop(String topic) {
         if (store.isConfigured()) {
             deletionThreads.execute(() -> {
@@ -131,7 +135,10 @@ public final class ClusterObjects implements AutoCloseable {
         }
     }
 
-    /** Gives a new topic the attachment files of a store, and returns the write that must follow the store. See {@link SharedAttachments#inherit}. */
+    /**
+     * Gives a new topic the attachment files of a store, and returns the write that must follow the store. See
+     * {@link SharedAttachments#inherit}.
+     */
     public Batch copyAttachments(Snapshot state, DatabaseOptions database, String oldTopic, String newTopic) {
         return Metadata.checkFormat(state)
                 ? new SharedAttachments(store, newTopic)

@@ -23,10 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the databases of a single server, or of a restored backup, into a cluster. They keep their store ids and keys, so devices resume.
+ * Brings the databases of a single server, or of a restored backup, into a cluster. They keep their store ids and keys,
+ * so devices resume.
  *
- * <p>Each store is copied into a new topic, and the cluster is told of the topics only when all are complete. So no replica ever sees a part of
- * a database, and until then a failure leaves the folders those of a single server. The next start resumes from each {@link JoinProgress}.
+ * <p>Each store is copied into a new topic, and the cluster is told of the topics only when all are complete. So no
+ * replica ever sees a part of a database, and until then a failure leaves the folders those of a single server. The
+ * next start resumes from each {@link JoinProgress}.
  */
 public final class Join {
     private static final Logger LOG = LoggerFactory.getLogger(Join.class);
@@ -57,7 +59,8 @@ public final class Join {
     private Join() {}
 
     /**
-     * Joins the main database and those that it lists, unless the folder is empty or a replica already. Call it before any replica opens.
+     * Joins the main database and those that it lists, unless the folder is empty or a replica already. Call it before
+     * any replica opens.
      *
      * @throws IbidException {@code io/already-exists} if the cluster has one of the ids
      */

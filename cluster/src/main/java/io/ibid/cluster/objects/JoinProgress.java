@@ -15,7 +15,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** How far a folder has got in joining a cluster: its file {@code ibid_joining}, which lets the next start resume after a crash. */
+/**
+ * How far a folder has got in joining a cluster: its file {@code ibid_joining}, which lets the next start resume after
+ * a crash.
+ */
 sealed interface JoinProgress {
     String FILE = "ibid_joining";
 
@@ -29,7 +32,8 @@ sealed interface JoinProgress {
     /**
      * The topic holds the whole store, and the cluster may have been told of it.
      *
-     * @param place the store's location marker at that time; a server that opens the folder renews it before its first write
+     * @param place the store's location marker at that time; a server that opens the folder renews it before its first
+     *     write
      * @param adoption turns the store into a replica
      */
     record Shipped(String clusterId, String topic, String place, Batch adoption) implements JoinProgress {}

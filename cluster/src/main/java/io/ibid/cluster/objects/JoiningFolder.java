@@ -32,7 +32,9 @@ final class JoiningFolder {
     private final Join.Cluster cluster;
     private @Nullable JoinProgress progress;
 
-    /** The complete log of an earlier attempt. The record that publishes it may be in flight until another one has won. */
+    /**
+     * The complete log of an earlier attempt. The record that publishes it may be in flight until another one has won.
+     */
     private @Nullable String superseded;
 
     JoiningFolder(DatabaseOptions options, ClusterObjects objects, Join.Cluster cluster) {

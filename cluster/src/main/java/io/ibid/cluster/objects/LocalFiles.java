@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides when the attachment files in a replica's folder are deleted. They are copies of what the object store has, except that a backup needs
- * files whose objects are gone, and an upload the file that it is sending. Thread-safe.
+ * Decides when the attachment files in a replica's folder are deleted. They are copies of what the object store has,
+ * except that a backup needs files whose objects are gone, and an upload the file that it is sending. Thread-safe.
  */
 final class LocalFiles {
     private final FolderBlobs blobs;
@@ -72,7 +72,10 @@ final class LocalFiles {
         }
     }
 
-    /** As {@link Blobs#retain}. It keeps no partial file, because the rows that say which chunks it has may describe another server's file. */
+    /**
+     * As {@link Blobs#retain}. It keeps no partial file, because the rows that say which chunks it has may describe
+     * another server's file.
+     */
     synchronized void retain(Predicate<String> hasRow) {
         blobs.retain(name -> hasRow.test(name) || backups > 0, name -> false);
         if (backups > 0) {

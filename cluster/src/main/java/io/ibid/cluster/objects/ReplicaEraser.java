@@ -13,14 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Makes erased contents leave this replica's folder: it deletes the files without rows, and has the store compact its small contents. It never
- * waits for the object store. One run at a time.
+ * Makes erased contents leave this replica's folder: it deletes the files without rows, and has the store compact its
+ * small contents. It never waits for the object store. One run at a time.
  */
 final class ReplicaEraser implements Runnable {
     private final Replica replica;
     private final LocalFiles files;
 
-    /** Holds the {@link Grace#lastErasureMs} that the store has compacted for. It is replaced together with the store. */
+    /**
+     * Holds the {@link Grace#lastErasureMs} that the store has compacted for. It is replaced together with the store.
+     */
     private final Path record;
 
     /** What the files were last searched for. Each process searches once, in case the last one was interrupted. */

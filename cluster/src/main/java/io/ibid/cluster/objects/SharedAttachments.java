@@ -28,9 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The attachment contents of one database in the object store. Thread-safe.
  *
- * <p>Each upload is a file of its own, {@code ID/TERM-NUMBER}, and a leader uploads a content before it writes the content's row. So if a
- * confirmed state of term T has no row for a content, no later row can depend on an upload of an earlier term. Only such uploads are deleted,
- * and those that the leader of T has itself released. However long a deposed leader was paused, it cannot delete what a successor needs.
+ * <p>Each upload is a file of its own, {@code ID/TERM-NUMBER}, and a leader uploads a content before it writes the
+ * content's row. So if a confirmed state of term T has no row for a content, no later row can depend on an upload of an
+ * earlier term. Only such uploads are deleted, and those that the leader of T has itself released. However long a
+ * deposed leader was paused, it cannot delete what a successor needs.
  */
 final class SharedAttachments {
     private static final Logger LOG = LoggerFactory.getLogger(SharedAttachments.class);
@@ -66,7 +67,8 @@ final class SharedAttachments {
     /**
      * To be called before a content is received, so that no client sends one in vain.
      *
-     * @throws IbidException {@code validation/invalid} if this server has no object store, {@code cluster/unavailable} during its outage
+     * @throws IbidException {@code validation/invalid} if this server has no object store, {@code cluster/unavailable}
+     *     during its outage
      */
     void requireStore() {
         store.requireAvailable();
@@ -131,8 +133,8 @@ final class SharedAttachments {
     /**
      * Gives this topic the files of a store, from the local ones or else from the objects of the store's old topic.
      *
-     * @return the write that makes the store forget the contents of which neither has an intact copy. Their rows would make the server
-     *     acknowledge uploads and offers of them without storing anything
+     * @return the write that makes the store forget the contents of which neither has an intact copy. Their rows would
+     *     make the server acknowledge uploads and offers of them without storing anything
      */
     Batch inherit(Snapshot state, Blobs local, SharedAttachments old) {
         Batch lost = new Batch();

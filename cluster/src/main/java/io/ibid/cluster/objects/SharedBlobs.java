@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment files of a database in one term. A file is finished only once the object store has it, and a file that this server lacks is
- * downloaded when it is read. Nothing here deletes from the object store.
+ * The attachment files of a database in one term. A file is finished only once the object store has it, and a file that
+ * this server lacks is downloaded when it is read. Nothing here deletes from the object store.
  */
 final class SharedBlobs implements Blobs {
     /** Each download holds a part in memory, and any number of HTTP requests may ask for one. */

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * This server's access to the cluster's object store, if it has any. Thread-safe.
  *
- * <p>The first server with a store writes an empty marker object with a random name, and the cluster agrees on that name. A store without
- * the marker is another one, such as a local folder with the same path, or a mount point with nothing mounted.
+ * <p>The first server with a store writes an empty marker object with a random name, and the cluster agrees on that
+ * name. A store without the marker is another one, such as a local folder with the same path, or a mount point with
+ * nothing mounted.
  */
 final class SharedStore {
     private static final Logger LOG = LoggerFactory.getLogger(SharedStore.class);
@@ -58,8 +59,8 @@ final class SharedStore {
      * Makes the store the cluster's, unless the cluster has one.
      *
      * @param store closed with the result, or at a failure
-     * @param isRestart whether this server was in the cluster before. It then starts although the cluster's store fails, while a new one more
-     *     likely has a wrong address or key
+     * @param isRestart whether this server was in the cluster before. It then starts although the cluster's store
+     *     fails, while a new one more likely has a wrong address or key
      * @throws IbidException {@code store/backend} if the store fails, or the cluster has another one
      */
     static SharedStore connect(@Nullable ObjectStore store, ClusterKey key, Agreement agreement, boolean isRestart) {
@@ -169,7 +170,8 @@ final class SharedStore {
     /**
      * The store, for one task. Each call looks for the marker.
      *
-     * @throws IbidException {@code store/backend} if this server has no store or the wrong one, {@code cluster/unavailable} if it cannot reach it
+     * @throws IbidException {@code store/backend} if this server has no store or the wrong one,
+     *     {@code cluster/unavailable} if it cannot reach it
      */
     SealedFiles files() {
         Marker marker = marker();

@@ -18,8 +18,8 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries sealed reports and assignments as the user data of Kafka's group protocol, and assigns no partitions. It is public because the
- * consumer creates it by reflection.
+ * Carries sealed reports and assignments as the user data of Kafka's group protocol, and assigns no partitions. It is
+ * public because the consumer creates it by reflection.
  */
 public final class GroupAssignor implements ConsumerPartitionAssignor, Configurable {
     /** The entry of the consumer's configuration that holds the {@link Membership}. */

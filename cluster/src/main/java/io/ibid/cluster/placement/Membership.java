@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's membership in the cluster's consumer group. Kafka starts a rebalance when a server joins, leaves or misses its heartbeats;
- * this class starts one when the local replicas no longer are what the last rebalance assumed.
+ * This server's membership in the cluster's consumer group. Kafka starts a rebalance when a server joins, leaves or
+ * misses its heartbeats; this class starts one when the local replicas no longer are what the last rebalance assumed.
  *
- * <p>Losing touch with the group changes nothing locally: a leader keeps leading until a share or another server's claim says otherwise.
+ * <p>Losing touch with the group changes nothing locally: a leader keeps leading until a share or another server's
+ * claim says otherwise.
  */
 public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);

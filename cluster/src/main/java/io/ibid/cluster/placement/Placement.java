@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 /**
  * Spreads databases evenly over servers, and moves as few as possible. A pure function of the servers' reports.
  *
- * <p>A database stays with its leader unless a warm follower leads two fewer. It then moves in two rebalances, so that no request fails: the
- * first assigns it to nobody, the leader resigns, and the second finds it without a leader.
+ * <p>A database stays with its leader unless a warm follower leads two fewer. It then moves in two rebalances, so that
+ * no request fails: the first assigns it to nobody, the leader resigns, and the second finds it without a leader.
  */
 final class Placement {
     /** A server with the databases that it will lead once all moves have ended. */

@@ -3,7 +3,8 @@ package io.ibid.cluster.placement;
 /**
  * How fit a server is to lead one database.
  *
- * @param term the latest term that the server knows; of two servers that report to lead, the one with the lower term was deposed
+ * @param term the latest term that the server knows; of two servers that report to lead, the one with the lower term
+ *     was deposed
  */
 public record Standing(Role role, long term) {
     public static final long NO_TERM = -1;

@@ -17,11 +17,11 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Kafka producer of a log, with the records that it has yet to deliver. Thread-safe. Appending never blocks: the producer does while it
- * lacks metadata or memory, so a thread of this class feeds it.
+ * One Kafka producer of a log, with the records that it has yet to deliver. Thread-safe. Appending never blocks: the
+ * producer does while it lacks metadata or memory, so a thread of this class feeds it.
  *
- * <p>Records do not expire, because a slow log is no reason to tear a gap into it. The first failure closes the appender: the producer may be
- * in a fatal state, and the later records lie behind a gap.
+ * <p>Records do not expire, because a slow log is no reason to tear a gap into it. The first failure closes the
+ * appender: the producer may be in a fatal state, and the later records lie behind a gap.
  */
 final class KafkaAppender {
     /** A record that finds the queue full is lost, and the protocol sends it again. */
@@ -65,7 +65,10 @@ final class KafkaAppender {
         return (pending == 0 || isClosed) && acknowledgedEnd <= offset;
     }
 
-    /** Waits for the records that were appended, and returns the offset of the last one; -1 if one fails or the time runs out. */
+    /**
+     * Waits for the records that were appended, and returns the offset of the last one; -1 if one fails or the time
+     * runs out.
+     */
     synchronized long awaitLastOffset(Duration timeout) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (pending > 0 && !isClosed && deadlineNs - System.nanoTime() > 0) {

@@ -27,10 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * A log in the only partition of a Kafka topic. Each record is sealed with the cluster key and bound to the topic's name.
+ * A log in the only partition of a Kafka topic. Each record is sealed with the cluster key and bound to the topic's
+ * name.
  *
- * <p>Kafka's clients can keep waiting for a broker long after it was replaced, without reporting an error. So the protocol decides when to
- * give up on them, and {@link #reconnect} replaces both.
+ * <p>Kafka's clients can keep waiting for a broker long after it was replaced, without reporting an error. So the
+ * protocol decides when to give up on them, and {@link #reconnect} replaces both.
  */
 public final class KafkaLog implements ReplicationLog {
     private static final Logger LOG = Logs.of(KafkaLog.class);
@@ -53,7 +54,9 @@ public final class KafkaLog implements ReplicationLog {
 
     private boolean wasTopicChecked;
     private volatile long knownEnd;
-    /** Where a new consumer continues: at the last record that was read, or where the reader has sought; -1 before that. */
+    /**
+     * Where a new consumer continues: at the last record that was read, or where the reader has sought; -1 before that.
+     */
     private volatile long resumeOffset = -1;
 
     /** For a topic that was just created. */
@@ -61,7 +64,9 @@ public final class KafkaLog implements ReplicationLog {
         this(settings, key, topic, () -> {});
     }
 
-    /** @param checkTopic runs before each new consumer, and throws {@link DivergenceException} if the topic was deleted */
+    /**
+     * @param checkTopic runs before each new consumer, and throws {@link DivergenceException} if the topic was deleted
+     */
     public KafkaLog(KafkaSettings settings, ClusterKey key, String topic, Runnable checkTopic) {
         this.checkTopic = checkTopic;
         this.settings = settings;
@@ -234,7 +239,9 @@ public final class KafkaLog implements ReplicationLog {
         return created;
     }
 
-    /** Only the first check must succeed, so that a failing admin client does not keep a running replica from its log. */
+    /**
+     * Only the first check must succeed, so that a failing admin client does not keep a running replica from its log.
+     */
     private void checkTopic() {
         try {
             checkTopic.run();

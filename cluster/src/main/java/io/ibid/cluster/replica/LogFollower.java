@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread that reads the log into a replica's store, on a follower and on the leader alike. It outlasts outages of the log and of the object
- * store, and loads a checkpoint when the log no longer reaches back to the store.
+ * The thread that reads the log into a replica's store, on a follower and on the leader alike. It outlasts outages of
+ * the log and of the object store, and loads a checkpoint when the log no longer reaches back to the store.
  */
 final class LogFollower {
     private static final Logger LOG = Logs.of(LogFollower.class);
@@ -276,7 +276,10 @@ final class LogFollower {
         }
     }
 
-    /** Wakes the writers before the store is written: a confirmed batch is durable, and stays visible in the overlay meanwhile. */
+    /**
+     * Wakes the writers before the store is written: a confirmed batch is durable, and stays visible in the overlay
+     * meanwhile.
+     */
     private void apply(List<ReplicationLog.Entry> entries) {
         long knownEnd = log.knownEnd();
         monitor.update(() -> {

@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a new log, which no replica follows yet, with the entries of an existing store. It is a leader without an address, which discards
- * what it reads back. One thread.
+ * Fills a new log, which no replica follows yet, with the entries of an existing store. It is a leader without an
+ * address, which discards what it reads back. One thread.
  */
 public final class LogImport implements AutoCloseable {
     private final ReplicationLog log;
@@ -38,9 +38,11 @@ public final class LogImport implements AutoCloseable {
     }
 
     /**
-     * Ships a batch, and blocks while too many are unconfirmed. Leaves out the position and the place mark of the source.
+     * Ships a batch, and blocks while too many are unconfirmed. Leaves out the position and the place mark of the
+     * source.
      *
-     * @throws IbidException {@code cluster/unavailable} if the log stops responding; the import must begin again in a new log
+     * @throws IbidException {@code cluster/unavailable} if the log stops responding; the import must begin again in a
+     *     new log
      */
     public void write(Batch batch) {
         Batch data = new Batch();

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** Builds the state of a log in a temporary store, from a checkpoint that belongs to the log's present history. One thread. */
+/**
+ * Builds the state of a log in a temporary store, from a checkpoint that belongs to the log's present history. One
+ * thread.
+ */
 public final class LogReplay {
     private static final Logger LOG = Logs.of(LogReplay.class);
 

@@ -10,9 +10,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The lock under which the threads of a replica use its {@link Replication}, and on which they wait for the log. No I/O happens under it. */
+/**
+ * The lock under which the threads of a replica use its {@link Replication}, and on which they wait for the log. No I/O
+ * happens under it.
+ */
 final class Monitor {
-    /** How often a waiting thread drives the protocol's timers, which must run even while the reading thread is stuck. */
+    /**
+     * How often a waiting thread drives the protocol's timers, which must run even while the reading thread is stuck.
+     */
     static final long TICK_MS = 100;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -57,7 +62,10 @@ final class Monitor {
         }
     }
 
-    /** Waits until a condition holds or throws. An interrupt is kept for later: it would leave the outcome of a write unknown. */
+    /**
+     * Waits until a condition holds or throws. An interrupt is kept for later: it would leave the outcome of a write
+     * unknown.
+     */
     void awaitUninterruptibly(BooleanSupplier condition) {
         boolean interrupted = false;
         lock.lock();

@@ -19,16 +19,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database's life on one server: it follows the log, and leads when asked to. Its {@link LogFollower} keeps the store up to date in every
- * role, and its {@link Tenure} opens the database on that store for each term. Thread-safe.
+ * One database's life on one server: it follows the log, and leads when asked to. Its {@link LogFollower} keeps the
+ * store up to date in every role, and its {@link Tenure} opens the database on that store for each term. Thread-safe.
  */
 public final class Replica implements AutoCloseable {
     /** How long a closing leader waits for the log to show its resignation. Its successor does not need it. */
     private static final Duration RESIGNATION_WAIT = Duration.ofSeconds(1);
 
-    /** Called in order on one thread of the replica. A call may block and use the database, but must not close the replica. */
+    /**
+     * Called in order on one thread of the replica. A call may block and use the database, but must not close the
+     * replica.
+     */
     public interface Listener {
-        /** A term has begun. The database belongs to the replica, which closes it. If this throws, the replica fails. */
+        /**
+         * A term has begun. The database belongs to the replica, which closes it. If this throws, the replica fails.
+         */
         void leading(OpenDatabase database);
 
         /** The term is about to end, or has ended. The replica closes the database when this returns. */
@@ -86,8 +91,8 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Catches up, claims the database and opens it. Idempotent, and does not block. The replica claims again after an outage of the log, but
-     * not after another server has deposed it.
+     * Catches up, claims the database and opens it. Idempotent, and does not block. The replica claims again after an
+     * outage of the log, but not after another server has deposed it.
      */
     public void lead() {
         monitor.run(() -> {
@@ -108,7 +113,10 @@ public final class Replica implements AutoCloseable {
         return monitor.get(protocol::isCutOff);
     }
 
-    /** Stops leading or claiming. The future completes once the database is closed, after its running statements have finished. */
+    /**
+     * Stops leading or claiming. The future completes once the database is closed, after its running statements have
+     * finished.
+     */
     public CompletableFuture<Void> resign() {
         return tenure.resign();
     }

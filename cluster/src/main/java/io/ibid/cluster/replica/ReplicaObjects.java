@@ -5,7 +5,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 import java.util.List;
 
-/** What the replicas of one database share outside the log: checkpoints and the contents of attachments. Calls may block. */
+/**
+ * What the replicas of one database share outside the log: checkpoints and the contents of attachments. Calls may
+ * block.
+ */
 public interface ReplicaObjects {
 
     /** No checkpoints, and contents in the replica's own folder. */
@@ -26,7 +29,10 @@ public interface ReplicaObjects {
         /** The snapshot's {@link ConfirmedSnapshot#offset}. */
         long offset();
 
-        /** @throws IbidException {@code store/corrupt} if it is damaged, and the next one is to be tried; any other code to retry later */
+        /**
+         * @throws IbidException {@code store/corrupt} if it is damaged, and the next one is to be tried; any other code
+         *     to retry later
+         */
         void readInto(Storage empty);
     }
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a replica stands.
  *
- * @param leader the address in the latest CLAIM; null if there is none, if the leader has resigned, or if it names this server, which no
- *     longer holds that term
+ * @param leader the address in the latest CLAIM; null if there is none, if the leader has resigned, or if it names this
+ *     server, which no longer holds that term
  * @param term the offset of the latest CLAIM, or -1
  * @param offset the next offset to read
  * @param lag how many records the log is known to hold from that offset on

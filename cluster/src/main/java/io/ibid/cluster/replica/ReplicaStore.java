@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locked folder of a replica and the store in it, which stay open from term to term. One thread writes, replaces and closes the store;
- * any thread may take snapshots.
+ * The locked folder of a replica and the store in it, which stay open from term to term. One thread writes, replaces
+ * and closes the store; any thread may take snapshots.
  */
 final class ReplicaStore implements AutoCloseable {
     /** This folder is disposable, and is emptied whenever a database opens. */
@@ -36,7 +36,9 @@ final class ReplicaStore implements AutoCloseable {
     /** Null while it is being replaced, and when closed. */
     private @Nullable Storage storage;
 
-    /** @throws IbidException if the folder is locked or damaged, or its store has writes that did not come from a log */
+    /**
+     * @throws IbidException if the folder is locked or damaged, or its store has writes that did not come from a log
+     */
     ReplicaStore(DatabaseOptions options) {
         this.folder = Objects.requireNonNull(options.directory(), "a replica needs a folder")
                 .toAbsolutePath()
@@ -100,8 +102,8 @@ final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Replaces the store by a checkpoint. The old one stays until the new one is complete, and a crash leaves one of them or none. No database
-     * may be open on it.
+     * Replaces the store by a checkpoint. The old one stays until the new one is complete, and a crash leaves one of
+     * them or none. No database may be open on it.
      *
      * @throws IbidException as {@link ReplicaObjects.StoredCheckpoint#readInto}
      * @throws DivergenceException if the store has writes that the checkpoint lacks

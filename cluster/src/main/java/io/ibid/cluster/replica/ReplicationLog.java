@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's access to the log of one database. The methods of {@link LogClient}, {@link #appendFailure} and {@link #wake} are thread-safe;
- * the others belong to one reading thread. Those throw {@link IbidException} with {@code cluster/unavailable} when a later attempt may
- * succeed.
+ * One client's access to the log of one database. The methods of {@link LogClient}, {@link #appendFailure} and
+ * {@link #wake} are thread-safe; the others belong to one reading thread. Those throw {@link IbidException} with
+ * {@code cluster/unavailable} when a later attempt may succeed.
  */
 public interface ReplicationLog extends LogClient, AutoCloseable {
 
@@ -39,8 +39,8 @@ public interface ReplicationLog extends LogClient, AutoCloseable {
     Bounds bounds();
 
     /**
-     * Appends a record that every replica skips, and returns its offset. Unlike {@link #bounds}, this cannot come from a broker that was deposed
-     * without knowing it.
+     * Appends a record that every replica skips, and returns its offset. Unlike {@link #bounds}, this cannot come from
+     * a broker that was deposed without knowing it.
      */
     long confirmEnd();
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread that opens the database when a term begins, closes it when the term ends, and calls the listener. It is not the thread that reads
- * the log, because opening and closing wait for the log.
+ * The thread that opens the database when a term begins, closes it when the term ends, and calls the listener. It is
+ * not the thread that reads the log, because opening and closing wait for the log.
  */
 final class Tenure {
     private static final Logger LOG = Logs.of(Tenure.class);

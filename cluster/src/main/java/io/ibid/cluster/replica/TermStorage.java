@@ -7,7 +7,10 @@ import io.ibid.core.storage.Storage;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A {@link Term} as a storage whose {@code sync} waits for the log, and not for the local disk. Every wait ends with the term at the latest. */
+/**
+ * A {@link Term} as a storage whose {@code sync} waits for the log, and not for the local disk. Every wait ends with
+ * the term at the latest.
+ */
 final class TermStorage implements Storage {
     private final Monitor monitor;
     private final Term term;

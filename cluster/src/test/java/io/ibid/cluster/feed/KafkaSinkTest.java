@@ -43,7 +43,9 @@ class KafkaSinkTest {
         return new FeedEvent(0, key.getBytes(UTF_8), value.getBytes(UTF_8));
     }
 
-    /** Retries as a delivery does, until a failure has the text; returns that failure, or null once all events are sent. */
+    /**
+     * Retries as a delivery does, until a failure has the text; returns that failure, or null once all events are sent.
+     */
     private static SinkException sendUntil(Sink sink, List<FeedEvent> events, String text) throws InterruptedException {
         for (int sent = 0; sent < events.size(); ) {
             try {

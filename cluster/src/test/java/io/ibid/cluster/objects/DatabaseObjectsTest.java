@@ -231,7 +231,10 @@ class DatabaseObjectsTest {
         }
     }
 
-    /** Whether a file of the server has the beginning of a content. One that vanishes during the search counts as having it. */
+    /**
+     * Whether a file of the server has the beginning of a content. One that vanishes during the search counts as having
+     * it.
+     */
     private static boolean holds(Replicas.Server server, byte[] content) {
         String sample = new String(content, 0, 64, StandardCharsets.ISO_8859_1);
         try (Stream<Path> files = Files.walk(server.options.directory())) {

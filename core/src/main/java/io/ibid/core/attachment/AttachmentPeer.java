@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, its responses to {@link Fetches}, and
- * offers and receipts to the {@link Handover}. Loop only.
+ * The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, its responses to
+ * {@link Fetches}, and offers and receipts to the {@link Handover}. Loop only.
  */
 final class AttachmentPeer implements SideChannel.Handler {
     private final ChannelLink link;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only when the link's pacing
- * has capacity for it, so that no document waits long behind attachments. Loop only.
+ * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only when the
+ * link's pacing has capacity for it, so that no document waits long behind attachments. Loop only.
  */
 final class AttachmentSender {
     private static final Logger LOG = Logs.of(AttachmentSender.class);
@@ -117,7 +117,10 @@ final class AttachmentSender {
         }
     }
 
-    /** Whether the want can be remembered. One that can be served replaces one that cannot, which might otherwise wait for ever. */
+    /**
+     * Whether the want can be remembered. One that can be served replaces one that cannot, which might otherwise wait
+     * for ever.
+     */
     private boolean makeRoomFor(AttachmentId id, boolean isHere) {
         if (wants.containsKey(id) || !ChannelThreshold.ATTACHMENT_PEER_WANTS.isReachedBy(wants.size())) {
             return true;
@@ -133,7 +136,10 @@ final class AttachmentSender {
         return unserved.isPresent();
     }
 
-    /** Returns whether the content's last chunk was sent. A chunk that has begun is finished, because its pieces must come in order. */
+    /**
+     * Returns whether the content's last chunk was sent. A chunk that has begun is finished, because its pieces must
+     * come in order.
+     */
     boolean on(BlobMessage.Drop message) {
         wants.remove(message.id());
         jobs.removeIf(job -> job.id().equals(message.id()));
@@ -194,7 +200,10 @@ final class AttachmentSender {
         enqueue(ask.id(), false, ask.chunks(), 0);
     }
 
-    /** A full queue is no fault of the remote peer, which may have given up on earlier requests. It asks again after the next HAVE. */
+    /**
+     * A full queue is no fault of the remote peer, which may have given up on earlier requests. It asks again after the
+     * next HAVE.
+     */
     private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers, int offset) {
         if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(jobs.size() + numbers.count())) {
             refuse(id);

@@ -190,7 +190,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Makes an attachment of an upload that has ended. What is here already is not kept twice. Whoever uploads closes the upload afterwards.
+     * Makes an attachment of an upload that has ended. What is here already is not kept twice. Whoever uploads closes
+     * the upload afterwards.
      */
     public void add(Upload upload, Consumer<Added> done) {
         AttachmentId id = upload.id();
@@ -253,8 +254,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Takes back an {@link #add} whose document will not be written. The content stays if it was here before, or somebody else has added it
-     * too, or a document refers to it.
+     * Takes back an {@link #add} whose document will not be written. The content stays if it was here before, or
+     * somebody else has added it too, or a document refers to it.
      *
      * @param done called when it is gone or stays. The pin is released either way
      */
@@ -309,7 +310,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Records that a restricted credential has supplied a content that is pinned here, so that it may write tokens for it.
+     * Records that a restricted credential has supplied a content that is pinned here, so that it may write tokens for
+     * it.
      *
      * @param done called with null once that is durable, or with the failure
      */
@@ -319,7 +321,10 @@ public final class Attachments implements SideChannel {
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
-    /** Deletes a content at once and erases it from the files, unless a document refers to it. One that is held is hidden, and goes when it is released. */
+    /**
+     * Deletes a content at once and erases it from the files, unless a document refers to it. One that is held is
+     * hidden, and goes when it is released.
+     */
     public void discard(AttachmentId id) {
         collector.discard(id);
     }
@@ -330,9 +335,11 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Pins a content for a handle that the application has already, perhaps from an earlier process. Null if the content is gone.
+     * Pins a content for a handle that the application has already, perhaps from an earlier process. Null if the
+     * content is gone.
      *
-     * @param wasAdded whether the handle came from {@link #add}, so that the application may be about to write its token
+     * @param wasAdded whether the handle came from {@link #add}, so that the application may be about to write its
+     *     token
      */
     public @Nullable Content reclaim(AttachmentId id, boolean wasAdded) {
         Content content = collector.isLeaving(id, () -> {}) ? null : inventory.content(id);
@@ -357,8 +364,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Wants a content to be here. The listener is told soon when it is, else when it has come, from whichever remote peer has it, however
-     * long that takes.
+     * Wants a content to be here. The listener is told soon when it is, else when it has come, from whichever remote
+     * peer has it, however long that takes.
      *
      * @param length what the token says
      */

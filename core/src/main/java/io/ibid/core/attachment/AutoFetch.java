@@ -20,18 +20,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the attachments that documents refer to, without being asked, so that they survive the device that created them. Loop only.
+ * Fetches the attachments that documents refer to, without being asked, so that they survive the device that created
+ * them. Loop only.
  *
  * <p>A server has thousands of peers, so it asks as few as it can. The work comes from three sources, in this order:
  *
  * <ol>
  *   <li>A commit adds a reference. The peer that sent the commit is asked, and may relay the request to its neighbours.
- *   <li>Peers connect while contents may be missing, as after a restart. A {@link Sweep} asks those peers for what they have themselves.
+ *   <li>Peers connect while contents may be missing, as after a restart. A {@link Sweep} asks those peers for what they
+ *       have themselves.
  *   <li>Contents are still missing. A sweep asks all peers and their neighbours, with exponential backoff.
  * </ol>
  *
- * <p>A bounded number of attempts run at once. One that gets no offer, or stalls, gives its place to the next. Nothing is stored: the
- * table of references says what is wanted, and a fetch resumes from its own checkpoint.
+ * <p>A bounded number of attempts run at once. One that gets no offer, or stalls, gives its place to the next. Nothing
+ * is stored: the table of references says what is wanted, and a fetch resumes from its own checkpoint.
  */
 final class AutoFetch {
     private static final long TICK_MS = 1_000;
@@ -277,7 +279,10 @@ final class AutoFetch {
             }
         }
 
-        /** On a slow link even the first response takes long, so a peer that has not answered has as long as a stalled one. */
+        /**
+         * On a slow link even the first response takes long, so a peer that has not answered has as long as a stalled
+         * one.
+         */
         boolean isHopeless() {
             long idleMs = fetches.now() - Math.max(startedMs, fetches.lastDataMs(id));
             return fetches.isOffered(id) || !unanswered.isEmpty()

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes the attachment channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
- * takes no more memory than the frame has bytes. Stateless.
+ * Encodes the attachment channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but
+ * {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {
     static final int TTL_MAX = 5;
@@ -124,7 +124,10 @@ final class BlobCodec {
         return frame;
     }
 
-    /** The frame of a piece of a chunk whose bytes are still to be put into its end: most of what is sent is this, and is not copied. */
+    /**
+     * The frame of a piece of a chunk whose bytes are still to be put into its end: most of what is sent is this, and
+     * is not copied.
+     */
     static byte[] room(AttachmentId id, int chunk, int offset, int count) {
         byte[] head = start(ChannelId.ATTACHMENTS.newFrame(64), DATA, id)
                 .varint(chunk)

@@ -60,7 +60,9 @@ sealed interface BlobMessage {
     @SuppressWarnings("ArrayRecordComponent")
     record Data(AttachmentId id, int chunk, int offset, byte[] array, int from, int length) implements BlobMessage {}
 
-    /** Asks whether the document's reference to the content is confirmed at the receiver. There is no negative response. */
+    /**
+     * Asks whether the document's reference to the content is confirmed at the receiver. There is no negative response.
+     */
     record AskVouch(AttachmentId id, DocumentKey document) implements BlobMessage {}
 
     /**

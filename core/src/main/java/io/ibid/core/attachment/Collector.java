@@ -30,19 +30,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Deletes what nobody needs: contents that for the grace period no document has referred to and no handle, stream or fetch has held, and
- * parts whose fetch has not resumed for a day. A device counts these times in memory. A server's period is long, so {@link
- * UnreferencedContents} keeps it in the store.
+ * Deletes what nobody needs: contents that for the grace period no document has referred to and no handle, stream or
+ * fetch has held, and parts whose fetch has not resumed for a day. A device counts these times in memory. A server's
+ * period is long, so {@link UnreferencedContents} keeps it in the store.
  *
- * <p>A worker searches. The loop decides whether a content is held, and the holder of the write lock whether it is referenced. The rows go
- * first and then the file, because a file without rows is deleted at the next start. Loop only.
+ * <p>A worker searches. The loop decides whether a content is held, and the holder of the write lock whether it is
+ * referenced. The rows go first and then the file, because a file without rows is deleted at the next start. Loop only.
  */
 final class Collector {
     private static final Logger LOG = Logs.of(Collector.class);
 
     private static final long USUAL_INTERVAL_MS = 600_000;
 
-    /** A long grace period is searched only this often, because each erasure makes a server compact its small contents. */
+    /**
+     * A long grace period is searched only this often, because each erasure makes a server compact its small contents.
+     */
     private static final int SEARCHES_PER_GRACE = 30;
 
     final UnreferencedContents unreferenced;
@@ -55,7 +57,10 @@ final class Collector {
     private final SortedMap<AttachmentId, Long> unneededSinceMs = new TreeMap<>();
     private final Map<AttachmentId, List<Runnable>> leaving = new LinkedHashMap<>();
 
-    /** The contents that were added, and that no document has referred to since. The application may be about to write their tokens. */
+    /**
+     * The contents that were added, and that no document has referred to since. The application may be about to write
+     * their tokens.
+     */
     private final SortedSet<AttachmentId> unattached = new TreeSet<>();
 
     /** The contents that were discarded while something held them. */
@@ -196,7 +201,10 @@ final class Collector {
         }
     }
 
-    /** Deletes the content without the usual grace, unless a document refers to it. That waits while it is held or collection is paused. */
+    /**
+     * Deletes the content without the usual grace, unless a document refers to it. That waits while it is held or
+     * collection is paused.
+     */
     void discard(AttachmentId id) {
         discarded.remove(id);
         BlobTable.Head head;
@@ -289,7 +297,8 @@ final class Collector {
     }
 
     /**
-     * Erases those of the contents that nothing holds, no document refers to, and whose {@link Grace} is due. It counts the others as kept.
+     * Erases those of the contents that nothing holds, no document refers to, and whose {@link Grace} is due. It counts
+     * the others as kept.
      *
      * @param isDue asked now, so that a content which stays is never hidden, and again under the write lock
      */
@@ -322,7 +331,10 @@ final class Collector {
                 .begin();
     }
 
-    /** Deletes contents that nothing holds, with one write. Whoever wants to add or fetch one of them waits until it has ended. */
+    /**
+     * Deletes contents that nothing holds, with one write. Whoever wants to add or fetch one of them waits until it has
+     * ended.
+     */
     private final class Deletion {
         private final List<Candidate> contents;
         private final Predicate<Grace> isDue;

@@ -8,7 +8,10 @@ import io.ibid.core.store.record.AttachmentId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a content that is whole here, and checks each chunk of a file against its hash. Any thread; the reader has it pinned. */
+/**
+ * Reads a content that is whole here, and checks each chunk of a file against its hash. Any thread; the reader has it
+ * pinned.
+ */
 public final class Content {
     private final BlobTable table;
     private final Blobs blobs;
@@ -43,8 +46,8 @@ public final class Content {
      * Bytes of the content.
      *
      * @return {@code count} of them, fewer at the end of the content
-     * @throws IbidException {@code store/attachment-not-found} when they are gone, {@code store/corrupt} when they are damaged,
-     *     {@code store/backend} when they cannot be read
+     * @throws IbidException {@code store/attachment-not-found} when they are gone, {@code store/corrupt} when they are
+     *     damaged, {@code store/backend} when they cannot be read
      */
     public byte[] read(long offset, int count) {
         byte[] bytes = new byte[(int) Math.clamp(head.length() - offset, 0L, (long) count)];

@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all contents of a database that nobody else has open, and names those that are not what their ids say. One use; blocks. */
+/**
+ * Reads all contents of a database that nobody else has open, and names those that are not what their ids say. One use;
+ * blocks.
+ */
 public final class ContentCheck {
     private static final String TABLE = "attachments";
 

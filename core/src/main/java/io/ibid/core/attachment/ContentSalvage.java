@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a salvage that repairs the table of attachments. A content's id is its hash, so the rows of an intact content are computed
- * again. A content that is gone is forgotten, so that it can be fetched again. One use; blocks.
+ * The part of a salvage that repairs the table of attachments. A content's id is its hash, so the rows of an intact
+ * content are computed again. A content that is gone is forgotten, so that it can be fetched again. One use; blocks.
  */
 public final class ContentSalvage {
     private final DamagedTables tables;

@@ -36,9 +36,10 @@ import org.slf4j.Logger;
  * Adds the {@link UndeliveredContents} that no local commit adds, and removes those that are delivered. Loop only.
  *
  * <ul>
- *   <li>A content that arrives from a device may have its last copy here, so a relay or a regional server answers for it too.
- *   <li>An <i>audit</i> treats every content as undelivered, because nobody knows better: in a folder of an earlier release, and for a
- *       server's store that this one has not met, as after a restore.
+ *   <li>A content that arrives from a device may have its last copy here, so a relay or a regional server answers for
+ *       it too.
+ *   <li>An <i>audit</i> treats every content as undelivered, because nobody knows better: in a folder of an earlier
+ *       release, and for a server's store that this one has not met, as after a restore.
  * </ul>
  */
 final class Custody {
@@ -49,7 +50,10 @@ final class Custody {
     private final Destinations destinations;
     private final Consumer<AttachmentId> discard;
 
-    /** The audits that found no content. They are written with the first one, so that a store without attachments writes nothing. */
+    /**
+     * The audits that found no content. They are written with the first one, so that a store without attachments writes
+     * nothing.
+     */
     private final SortedSet<byte[]> emptyAudits = new TreeSet<>(Arrays::compare);
 
     /** @param discard deletes a content that nothing needs */
@@ -60,7 +64,10 @@ final class Custody {
         this.discard = discard;
     }
 
-    /** Lists a content whose file is damaged or gone in {@code system:losses}, with the documents that have yet to deliver it. */
+    /**
+     * Lists a content whose file is damaged or gone in {@code system:losses}, with the documents that have yet to
+     * deliver it.
+     */
     void listLoss(AttachmentId id, IbidException damage) {
         String detail = String.valueOf(damage.getMessage());
         writer.submit(

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * The contents whose files a read has found altered, truncated or gone. They count as missing, so a fetch or an upload replaces them. Nothing
- * is stored or deleted, because the file may be the last copy, or be restored. Loop only, unless a method says otherwise.
+ * The contents whose files a read has found altered, truncated or gone. They count as missing, so a fetch or an upload
+ * replaces them. Nothing is stored or deleted, because the file may be the last copy, or be restored. Loop only, unless
+ * a method says otherwise.
  */
 final class DamagedContents {
     private static final Logger LOG = Logs.of(DamagedContents.class);
@@ -26,7 +27,10 @@ final class DamagedContents {
     private final BlobTable table;
     private final Set<AttachmentId> ids = new ConcurrentSkipListSet<>();
 
-    /** Counts replacements and deletions. A read that overlaps one may have seen the former file, so its report is ignored. */
+    /**
+     * Counts replacements and deletions. A read that overlaps one may have seen the former file, so its report is
+     * ignored.
+     */
     private final AtomicLong generation = new AtomicLong();
 
     private BiConsumer<AttachmentId, IbidException> listener = (id, damage) -> {};

@@ -7,8 +7,8 @@ import io.ibid.core.store.record.DocumentKey;
 import java.util.SortedMap;
 
 /**
- * What sync, the mesh and this peer's login say about the way of a content, which is the way of its document. Loop only, but the
- * questions about a collection and about the login may be asked under the write lock.
+ * What sync, the mesh and this peer's login say about the way of a content, which is the way of its document. Loop
+ * only, but the questions about a collection and about the login may be asked under the write lock.
  */
 public interface Destinations {
 
@@ -18,7 +18,10 @@ public interface Destinations {
     /** Whether changes of the collection are meant to reach a remote peer. */
     boolean isExpected(String collection);
 
-    /** Whether any remote peer may take a content of the collection off this one, because the collection goes to no server. */
+    /**
+     * Whether any remote peer may take a content of the collection off this one, because the collection goes to no
+     * server.
+     */
     boolean endsAtPeer(String collection);
 
     /** Whether the change that added the token is delivered. */

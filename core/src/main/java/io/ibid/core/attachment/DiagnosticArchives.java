@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Recognizes the log and the support bundle of a device by their first bytes. While a report names such an archive, a copy of its token in
- * another document grants no access. Any other content is not withheld then, or a device could hide a shared photo by naming it in its report.
+ * Recognizes the log and the support bundle of a device by their first bytes. While a report names such an archive, a
+ * copy of its token in another document grants no access. Any other content is not withheld then, or a device could
+ * hide a shared photo by naming it in its report.
  */
 public final class DiagnosticArchives {
     /** The first file of a support bundle. A tar archive begins with that name. */

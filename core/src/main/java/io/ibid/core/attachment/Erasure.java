@@ -7,7 +7,8 @@ public sealed interface Erasure {
     /**
      * The removal is durable.
      *
-     * @param kept the unreferenced contents that were spared, because they are in use or their document may be about to be written
+     * @param kept the unreferenced contents that were spared, because they are in use or their document may be about to
+     *     be written
      */
     record Done(long count, long bytes, long kept) implements Erasure {
         static final Done NOTHING = new Done(0, 0, 0);

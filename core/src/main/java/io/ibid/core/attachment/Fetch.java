@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One content being fetched, for listeners or for remote peers that requested it. First a remote peer sends its length and the root
- * of its tree, which the id proves. Then come the pages of hashes, which the root proves, and the chunks, which the hashes prove, each
- * from any source that has it; what is wrong costs one message and its source. It ends when all is here, when nobody wants it, or when
- * no document refers to it any more. Loop only.
+ * One content being fetched, for listeners or for remote peers that requested it. First a remote peer sends its length
+ * and the root of its tree, which the id proves. Then come the pages of hashes, which the root proves, and the chunks,
+ * which the hashes prove, each from any source that has it; what is wrong costs one message and its source. It ends
+ * when all is here, when nobody wants it, or when no document refers to it any more. Loop only.
  */
 final class Fetch {
     /** The length of a listener that has no token, and takes the content at any length. */

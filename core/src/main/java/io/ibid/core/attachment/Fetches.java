@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * All fetches of one database and the remote peers that they may come from. Remote peers are asked at once, and every few seconds anew as long
- * as they have nothing; together the fetches keep a bounded number of requests in flight, taking turns. Loop only.
+ * All fetches of one database and the remote peers that they may come from. Remote peers are asked at once, and every
+ * few seconds anew as long as they have nothing; together the fetches keep a bounded number of requests in flight,
+ * taking turns. Loop only.
  */
 final class Fetches {
     private static final Logger LOG = Logs.of(Fetches.class);
@@ -361,8 +362,8 @@ final class Fetches {
     }
 
     /**
-     * Of a content that only remote peers want, the hops that it is looked for on shrink with every round of asking, so that two remote peers
-     * that want it only for each other come to an end.
+     * Of a content that only remote peers want, the hops that it is looked for on shrink with every round of asking, so
+     * that two remote peers that want it only for each other come to an end.
      */
     private boolean endUnlessWanted(Fetch fetch) {
         if (fetch.hasListeners() || fetch.isFinishing()) {
@@ -399,7 +400,10 @@ final class Fetches {
                 cause)));
     }
 
-    /** All chunks are here. The pin keeps the file from being deleted before its rows are written, even if the fetch ends. */
+    /**
+     * All chunks are here. The pin keeps the file from being deleted before its rows are written, even if the fetch
+     * ends.
+     */
     void completed(Fetch fetch, PartialDownload download) {
         pins.add(fetch.id);
         inventory.finisher(download.shape.length()).run(download::finish, failure -> {
@@ -450,7 +454,10 @@ final class Fetches {
         }
     }
 
-    /** Writes down a part of a content, unless all of it has come another way. A damaged content keeps its rows, and so its file. */
+    /**
+     * Writes down a part of a content, unless all of it has come another way. A damaged content keeps its rows, and so
+     * its file.
+     */
     void save(AttachmentId id, List<SidePut> puts, Consumer<Decided> done) {
         writer.submitContent(
                 head -> {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the file of a content before a device's first fetch of it completes. A damaged or missing file then counts as missing at once, and
- * the same fetch replaces it. Loop only.
+ * Reads the file of a content before a device's first fetch of it completes. A damaged or missing file then counts as
+ * missing at once, and the same fetch replaces it. Loop only.
  */
 final class FileChecks {
     /** Of a longer file only the last chunk is read, which shows whether it is gone or truncated. */

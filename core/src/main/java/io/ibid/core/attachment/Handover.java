@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Connects the parts that deliver contents: {@link Custody} records what this store answers for, {@link OutgoingOffers} offers it, and the
- * {@link IncomingOffers} of the next peer fetch it or forward the offer. See docs/guide/attachments.md. Loop only.
+ * Connects the parts that deliver contents: {@link Custody} records what this store answers for, {@link OutgoingOffers}
+ * offers it, and the {@link IncomingOffers} of the next peer fetch it or forward the offer. See
+ * docs/guide/attachments.md. Loop only.
  */
 final class Handover {
     /** The occasion of the audit of a folder that an earlier release has written. */

@@ -26,9 +26,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers each offer of an undelivered content with one receipt. A peer at which the delivery can end fetches the content first. Any other
- * forwards the offer toward a server and the receipt back; meanwhile the offer counts as a reference, so that a relay needs no document.
- * Nothing is stored, because the sender offers again in its next session. Loop only.
+ * Answers each offer of an undelivered content with one receipt. A peer at which the delivery can end fetches the
+ * content first. Any other forwards the offer toward a server and the receipt back; meanwhile the offer counts as a
+ * reference, so that a relay needs no document. Nothing is stored, because the sender offers again in its next session.
+ * Loop only.
  */
 final class IncomingOffers {
     private static final long TICK_MS = 5_000;
@@ -195,7 +196,10 @@ final class IncomingOffers {
         return true;
     }
 
-    /** A content is readable here before its fsync, so STORED waits for that. It is also the sender's last chance to vouch for the token. */
+    /**
+     * A content is readable here before its fsync, so STORED waits for that. It is also the sender's last chance to
+     * vouch for the token.
+     */
     private void answer(AttachmentPeer peer, Offer offer, Outcome outcome) {
         if (outcome == Outcome.STORED) {
             Consumer<Boolean> reply = isDurable -> send(peer, offer, isDurable ? outcome : Outcome.DECLINED);

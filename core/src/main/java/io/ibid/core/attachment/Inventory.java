@@ -33,7 +33,9 @@ final class Inventory {
         return env.blobs();
     }
 
-    /** Where a content of this length is made durable. A small one has no file, and must not wait behind those that do. */
+    /**
+     * Where a content of this length is made durable. A small one has no file, and must not wait behind those that do.
+     */
     Offload finisher(long length) {
         return length > BlobTable.CONTENT_BYTES_MAX ? env.transfers() : env.offload();
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** {@code system:missing_attachments}: the contents that documents refer to and that are not here. Each call reads all references. Any thread. */
+/**
+ * {@code system:missing_attachments}: the contents that documents refer to and that are not here. Each call reads all
+ * references. Any thread.
+ */
 public final class MissingContents implements SystemCollection {
     private final Inventory inventory;
     private final Supplier<Published> published;

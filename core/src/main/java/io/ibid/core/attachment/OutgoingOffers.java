@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Offers this store's undelivered contents, a few at a time and the oldest first, until a receipt says that they have arrived. The remote
- * peer fetches an offered content as it fetches any other. Loop only.
+ * Offers this store's undelivered contents, a few at a time and the oldest first, until a receipt says that they have
+ * arrived. The remote peer fetches an offered content as it fetches any other. Loop only.
  *
- * <p>A <i>round</i> scans all entries. It pauses, with exponential backoff, at its end and after several declined offers. A remote peer that
- * ends a fetch is asked for a receipt at once.
+ * <p>A <i>round</i> scans all entries. It pauses, with exponential backoff, at its end and after several declined
+ * offers. A remote peer that ends a fetch is asked for a receipt at once.
  *
- * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the whole content serves as the receipt.
+ * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the whole content
+ * serves as the receipt.
  */
 final class OutgoingOffers {
     private static final Logger log = Logs.of(OutgoingOffers.class);
@@ -58,7 +59,10 @@ final class OutgoingOffers {
     /** The contents that a remote peer has stopped fetching, so that it probably has them. */
     private final LinkedHashMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
 
-    /** The contents that a server has refused for their size. They are still offered, since the server may get an object store. */
+    /**
+     * The contents that a server has refused for their size. They are still offered, since the server may get an object
+     * store.
+     */
     private final Set<AttachmentId> tooLarge = new ConcurrentSkipListSet<>();
 
     private @Nullable Entry position;
@@ -345,7 +349,10 @@ final class OutgoingOffers {
         }
     }
 
-    /** An earlier release does not respond to the WANT of a restricted login while it lacks the content, so silence declines the offer. */
+    /**
+     * An earlier release does not respond to the WANT of a restricted login while it lacks the content, so silence
+     * declines the offer.
+     */
     @SuppressWarnings("ReferenceEquality") // a later offer of the entry is equal, and has its own timer
     private void expire(Offered offered) {
         if (pending.get(offered.entry.reference()) == offered) {

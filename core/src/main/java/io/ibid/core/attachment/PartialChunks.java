@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The beginnings of chunks whose transfer was interrupted, for a slow link may never last for a whole chunk. They are not verified yet, so
- * only the remote peer that sent one may complete it. Loop only.
+ * The beginnings of chunks whose transfer was interrupted, for a slow link may never last for a whole chunk. They are
+ * not verified yet, so only the remote peer that sent one may complete it. Loop only.
  */
 final class PartialChunks {
     private record Key(String peer, AttachmentId id, int chunk) {}

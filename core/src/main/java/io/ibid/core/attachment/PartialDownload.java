@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the chunks of one fetch are put: a file, or memory while the content is small. Its bytes are read and written off the loop, by
- * several workers at once but each chunk by one; what is known of it is the loop's.
+ * Where the chunks of one fetch are put: a file, or memory while the content is small. Its bytes are read and written
+ * off the loop, by several workers at once but each chunk by one; what is known of it is the loop's.
  */
 final class PartialDownload implements AutoCloseable {
     final Shape shape;
@@ -52,7 +52,10 @@ final class PartialDownload implements AutoCloseable {
         return download;
     }
 
-    /** Takes over the saved chunks that match their hashes. The file may have been lost, cut or damaged since the checkpoint. */
+    /**
+     * Takes over the saved chunks that match their hashes. The file may have been lost, cut or damaged since the
+     * checkpoint.
+     */
     private void resume(BlobTable table) {
         byte[] bits = table.present(id);
         byte[] small = file == null && bits != null ? table.content(id) : memory;

@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that documents hold as ordinary objects: in an array, without a declaration in strict mode, or without {@code metadata}, as an
- * upload returns them. The table of references lacks them, but their contents can be downloaded, so an erasure must spare those. The first
- * question reads all documents. One thread at a time, and not the loop.
+ * The tokens that documents hold as ordinary objects: in an array, without a declaration in strict mode, or without
+ * {@code metadata}, as an upload returns them. The table of references lacks them, but their contents can be
+ * downloaded, so an erasure must spare those. The first question reads all documents. One thread at a time, and not the
+ * loop.
  */
 final class PlainTokens {
     private final BlobTable table;

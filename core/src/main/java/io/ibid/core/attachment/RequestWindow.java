@@ -3,8 +3,9 @@ package io.ibid.core.attachment;
 import io.ibid.core.threshold.ChannelThreshold;
 
 /**
- * Limits what all fetches together have requested from one remote peer. On a slow link the limit is low, so that contents arrive one after
- * the other, and the peer does not occupy the requests that the fetches from other peers need. Loop only.
+ * Limits what all fetches together have requested from one remote peer. On a slow link the limit is low, so that
+ * contents arrive one after the other, and the peer does not occupy the requests that the fetches from other peers
+ * need. Loop only.
  */
 final class RequestWindow {
     private static final int LIMIT_MIN = 2;

@@ -17,7 +17,10 @@ final class Routes {
         this.fetches = fetches;
     }
 
-    /** Whether delivery ends at the remote peer for every collection: it is a device's server, or a regional server's upstream. */
+    /**
+     * Whether delivery ends at the remote peer for every collection: it is a device's server, or a regional server's
+     * upstream.
+     */
     boolean isServer(ChannelLink link) {
         return destinations.isServer() ? link.isUpstream() : link.isServer();
     }
@@ -47,7 +50,10 @@ final class Routes {
         return leading.isEmpty() && guesses ? neighbours : leading;
     }
 
-    /** The devices that may carry the document. Their receipts are believed, since they could delete the document anyway. */
+    /**
+     * The devices that may carry the document. Their receipts are believed, since they could delete the document
+     * anyway.
+     */
     List<AttachmentPeer> neighbours(DocumentKey document) {
         if (destinations.isServer()) {
             return List.of();

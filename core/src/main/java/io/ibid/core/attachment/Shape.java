@@ -1,7 +1,8 @@
 package io.ibid.core.attachment;
 
 /**
- * How a content of some length is cut: into chunks of 64 KiB, of which the last may be shorter, and pages of 1,024 chunks' hashes.
+ * How a content of some length is cut: into chunks of 64 KiB, of which the last may be shorter, and pages of 1,024
+ * chunks' hashes.
  *
  * @param length in bytes, 0 to {@link io.ibid.core.threshold.ChannelThreshold#ATTACHMENT_BYTES}
  */

@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 /**
  * Decides which remote peer may have a content or learn of it, and confirms references with remote peers.
  *
- * <p>A <i>restricted</i> peer, one that may not read everything, gets a content only through a document that it may read and whose reference is
- * confirmed ({@link ReferenceTrust}). A reference becomes confirmed when a remote peer vouches for it that has access to the content anyway. So
- * trust spreads from the author of a token along with the content, and never starts at a peer that knows only the id. Loop only.
+ * <p>A <i>restricted</i> peer, one that may not read everything, gets a content only through a document that it may
+ * read and whose reference is confirmed ({@link ReferenceTrust}). A reference becomes confirmed when a remote peer
+ * vouches for it that has access to the content anyway. So trust spreads from the author of a token along with the
+ * content, and never starts at a peer that knows only the id. Loop only.
  */
 final class Sharing {
     private static final Logger log = Logs.of(Sharing.class);
@@ -60,7 +61,9 @@ final class Sharing {
 
     // ---- serving
 
-    /** A content that no document here refers to is denied to all: otherwise what was deleted would continue spreading. */
+    /**
+     * A content that no document here refers to is denied to all: otherwise what was deleted would continue spreading.
+     */
     Verdict judge(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
         if (fetches.handover.incoming.forwardedTo(link, id) != null) {
             return Verdict.ALLOWED;
@@ -104,7 +107,10 @@ final class Sharing {
         }
     }
 
-    /** Whether the remote peer must not have the content if that is one of the {@link DiagnosticArchives}, whatever {@link #judge} says. */
+    /**
+     * Whether the remote peer must not have the content if that is one of the {@link DiagnosticArchives}, whatever
+     * {@link #judge} says.
+     */
     boolean withholdsArchive(ChannelLink link, AttachmentId id) {
         try (Published now = published.get()) {
             return fetches.handover.incoming.forwardedTo(link, id) == null && isInForeignReport(link, now, id);
@@ -143,7 +149,10 @@ final class Sharing {
 
     // ---- confirming
 
-    /** Asks the remote peers to vouch for the unconfirmed references to the content, each for the documents that it knows. */
+    /**
+     * Asks the remote peers to vouch for the unconfirmed references to the content, each for the documents that it
+     * knows.
+     */
     void askToVouch(List<AttachmentPeer> peers, AttachmentId id) {
         try (Published now = published.get()) {
             ask(peers, now, ReferenceTrust.unconfirmed(now.image(), id, SEARCHED));
@@ -151,8 +160,9 @@ final class Sharing {
     }
 
     /**
-     * Seeks a confirmation of the reference through which a restricted peer wants a content that is here. The peer that sent the document may
-     * be a relay that has never needed the content, so it is sent a WANT: once it has fetched from the author, it can vouch.
+     * Seeks a confirmation of the reference through which a restricted peer wants a content that is here. The peer that
+     * sent the document may be a relay that has never needed the content, so it is sent a WANT: once it has fetched
+     * from the author, it can vouch.
      */
     void confirm(Reference reference, int ttl) {
         try (Published now = published.get()) {
@@ -169,7 +179,10 @@ final class Sharing {
         }
     }
 
-    /** False if the remote peers were just asked. Otherwise each reader of a document would cause a message to every other. */
+    /**
+     * False if the remote peers were just asked. Otherwise each reader of a document would cause a message to every
+     * other.
+     */
     private boolean startAsking(Reference reference) {
         if (justAsked.isEmpty()) {
             fetches.inventory.env.timers().after(Fetches.TICK_MS, justAsked::clear);

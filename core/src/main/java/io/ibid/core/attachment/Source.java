@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one remote peer offers to one fetch, and what was asked of it. The window follows the remote peer's pace: about a quarter of a second of
- * chunks, so that what is in flight neither runs dry nor keeps documents waiting. Loop only.
+ * What one remote peer offers to one fetch, and what was asked of it. The window follows the remote peer's pace: about
+ * a quarter of a second of chunks, so that what is in flight neither runs dry nor keeps documents waiting. Loop only.
  */
 final class Source {
     private static final int WINDOW_MIN = 2;
@@ -24,7 +24,9 @@ final class Source {
 
     int askedPage = -1;
 
-    /** Whether its last response was a HAVE, even one without chunks: a relay sends that once it has found the content. */
+    /**
+     * Whether its last response was a HAVE, even one without chunks: a relay sends that once it has found the content.
+     */
     boolean hasFound;
 
     /** Chunks that have come and are not verified yet: more is asked of it only as it turns out to be honest. */
@@ -100,7 +102,9 @@ final class Source {
         return offered == null || offered.get(chunk);
     }
 
-    /** How many chunks it may be asked for now: none until there is capacity for a few, so that it is asked less often. */
+    /**
+     * How many chunks it may be asked for now: none until there is capacity for a few, so that it is asked less often.
+     */
     int room() {
         int room = window - asked.size() - checking;
         int run = ChannelThreshold.ATTACHMENT_REQUEST_CHUNKS.cap(room);
@@ -111,7 +115,10 @@ final class Source {
         return asked.isEmpty() && askedPage < 0;
     }
 
-    /** Whether the peer owes an answer and sends nothing. It serves requests in order, so data for another fetch is progress too. */
+    /**
+     * Whether the peer owes an answer and sends nothing. It serves requests in order, so data for another fetch is
+     * progress too.
+     */
     boolean isStalled(long nowMs) {
         long heardMs = Math.max(busySinceMs, peer.lastDataMs());
         return !isIdle() && ChannelThreshold.ATTACHMENT_STALL_MS.isReachedBy(nowMs - heardMs);

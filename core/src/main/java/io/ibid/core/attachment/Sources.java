@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has capacity for it; only when all are
- * in flight, a source that has nothing to do is asked for what a slower one owes longest. Loop only.
+ * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has
+ * capacity for it; only when all are in flight, a source that has nothing to do is asked for what a slower one owes
+ * longest. Loop only.
  */
 final class Sources {
     private final Fetches all;
@@ -39,8 +40,8 @@ final class Sources {
     }
 
     /**
-     * Whether the remote peer must get the WANT again. Renewals could fill a slow link, so they stop while a source has the whole content,
-     * except to the sources that owe a response.
+     * Whether the remote peer must get the WANT again. Renewals could fill a slow link, so they stop while a source has
+     * the whole content, except to the sources that owe a response.
      */
     boolean needsWant(AttachmentPeer peer) {
         Source source = byPeer.get(peer);
@@ -95,7 +96,10 @@ final class Sources {
         source.hasFound = false;
     }
 
-    /** A stalled source still has the requests and would answer them twice, so it keeps them unless others can use their places. */
+    /**
+     * A stalled source still has the requests and would answer them twice, so it keeps them unless others can use their
+     * places.
+     */
     void restStalled() {
         for (Source source : byPeer.values()) {
             if (source.isStalled(all.now())

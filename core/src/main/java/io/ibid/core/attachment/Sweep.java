@@ -16,7 +16,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** One pass over all references, which finds the contents that are missing here. A worker reads a page at a time. Loop only. */
+/**
+ * One pass over all references, which finds the contents that are missing here. A worker reads a page at a time. Loop
+ * only.
+ */
 final class Sweep {
     private static final Logger LOG = Logs.of(Sweep.class);
 

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hash tree over the chunks of a content, as in RFC 9162 2.1: a leaf is {@code SHA-256(0x00 || chunk)}, a node
- * {@code SHA-256(0x01 || left || right)}, the left side the largest power of two of leaves below all of them, and the tree over nothing
- * {@code SHA-256()}.
+ * {@code SHA-256(0x01 || left || right)}, the left side the largest power of two of leaves below all of them, and the
+ * tree over nothing {@code SHA-256()}.
  *
- * <p>A page of 1,024 leaves is a node of that tree, the last page too, since every split above it falls on the border of a page. So the
- * tree over the nodes of the pages is the top of the tree over the leaves, and the path from a page to the root proves its leaves.
+ * <p>A page of 1,024 leaves is a node of that tree, the last page too, since every split above it falls on the border
+ * of a page. So the tree over the nodes of the pages is the top of the tree over the leaves, and the path from a page
+ * to the root proves its leaves.
  *
  * <p>Hashes of one level are kept one behind the other in one array. One thread.
  */
@@ -89,7 +90,10 @@ final class TreeHash {
         }
     }
 
-    /** The root that follows from one of {@code count} hashes and its {@link #path}; null when the path has the wrong length. */
+    /**
+     * The root that follows from one of {@code count} hashes and its {@link #path}; null when the path has the wrong
+     * length.
+     */
     byte @Nullable [] rootOf(byte[] hash, int index, int count, byte[] path) {
         int[] used = new int[1];
         byte[] root = rootOf(hash, index, 0, count, path, used);

@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The contents that no document refers to, not even by one of the {@link PlainTokens}. They are listed, erased on request and, on a server,
- * erased when their {@link Grace} is over. The {@link Collector} does the deleting. A pass handles one page of contents at a time, so that it
- * holds the write lock only briefly. Loop only, unless a method says otherwise.
+ * The contents that no document refers to, not even by one of the {@link PlainTokens}. They are listed, erased on
+ * request and, on a server, erased when their {@link Grace} is over. The {@link Collector} does the deleting. A pass
+ * handles one page of contents at a time, so that it holds the write lock only briefly. Loop only, unless a method says
+ * otherwise.
  */
 public final class UnreferencedContents {
     private static final Logger LOG = Logs.of(UnreferencedContents.class);
@@ -53,7 +54,10 @@ public final class UnreferencedContents {
         this.collector = collector;
     }
 
-    /** Any thread but the loop. Up to {@code max} of them in the order of their ids; {@code after} is null for the first ones. */
+    /**
+     * Any thread but the loop. Up to {@code max} of them in the order of their ids; {@code after} is null for the first
+     * ones.
+     */
     public List<Listed> list(@Nullable AttachmentId after, int max) {
         List<Listed> found = new ArrayList<>();
         PlainTokens plain = plainTokens();
@@ -142,7 +146,10 @@ public final class UnreferencedContents {
 
     // ---- after the grace period
 
-    /** Starts the grace period of the whole contents that have lost their references, and erases those whose period is over. */
+    /**
+     * Starts the grace period of the whole contents that have lost their references, and erases those whose period is
+     * over.
+     */
     void expire(long graceMs, Runnable done) {
         long nowMs = wallMs();
         Predicate<Grace> isOver =
@@ -218,7 +225,9 @@ public final class UnreferencedContents {
         }
     }
 
-    /** One pass over all contents. A worker selects from each page, and the next page waits until the step has ended. */
+    /**
+     * One pass over all contents. A worker selects from each page, and the next page waits until the step has ended.
+     */
     private final class Pass {
         private final Predicate<Candidate> selects;
         private final BiConsumer<List<Candidate>, Consumer<Erasure>> step;

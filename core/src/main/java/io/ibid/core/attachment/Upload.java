@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a content in, piece by piece: hashes each chunk as it is full and writes it to a file, or keeps it while the content is small.
- * Holds one chunk or a small content in memory, whatever the length. One thread; {@link Attachments#add} makes of it an attachment.
+ * Takes a content in, piece by piece: hashes each chunk as it is full and writes it to a file, or keeps it while the
+ * content is small. Holds one chunk or a small content in memory, whatever the length. One thread;
+ * {@link Attachments#add} makes of it an attachment.
  */
 public final class Upload implements AutoCloseable {
     private final Blobs blobs;
@@ -36,8 +37,8 @@ public final class Upload implements AutoCloseable {
     /**
      * The next bytes.
      *
-     * @throws IbidException {@code store/failed-to-create-attachment} when it becomes too long, {@code store/backend} when they
-     *     cannot be written
+     * @throws IbidException {@code store/failed-to-create-attachment} when it becomes too long, {@code store/backend}
+     *     when they cannot be written
      */
     public void write(byte[] bytes, int offset, int count) {
         if (ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length + count)) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Lets workers hash the chunks of one fetch and put them in their places: one chunk in a go while they keep up, several when they do not, since
- * handing over costs as much as some of the work. Loop only.
+ * Lets workers hash the chunks of one fetch and put them in their places: one chunk in a go while they keep up, several
+ * when they do not, since handing over costs as much as some of the work. Loop only.
  */
 final class Verification {
 

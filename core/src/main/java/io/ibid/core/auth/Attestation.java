@@ -9,8 +9,9 @@ import io.ibid.core.value.Value;
 import java.util.function.UnaryOperator;
 
 /**
- * The certificate authority's signed statement of who has logged in on a device. It is the public part of a {@link Grant}, small enough to
- * be gossiped, so that peers can verify the identity of a device to which they have no link. Immutable.
+ * The certificate authority's signed statement of who has logged in on a device. It is the public part of a
+ * {@link Grant}, small enough to be gossiped, so that peers can verify the identity of a device to which they have no
+ * link. Immutable.
  *
  * @param metadata as it is signed, with the provider; {@link #asGrant} separates the two
  * @param signature covers the other components and the device's peer key

@@ -15,7 +15,10 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.SortedSet;
 
-/** A deterministic DQL condition over the fields of one struct, evaluated within the limits of a subscription. Immutable. */
+/**
+ * A deterministic DQL condition over the fields of one struct, evaluated within the limits of a subscription.
+ * Immutable.
+ */
 final class Condition {
     private static final String ALIAS = "$subject";
 
@@ -24,7 +27,8 @@ final class Condition {
 
     /**
      * @param fields the top-level fields that the condition may read
-     * @throws IbidException if the text is not such a condition; the message names the cause, and the caller names the text
+     * @throws IbidException if the text is not such a condition; the message names the cause, and the caller names the
+     *     text
      */
     Condition(String dql, Value.Struct arguments, List<String> fields) {
         if (Parser.nestsDeeply(dql)) {

@@ -7,14 +7,15 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 
 /**
- * Who a peer is and what it may do, as a verified credential states it. The transport decides the grant of each link, and the core enforces
- * it. Immutable.
+ * Who a peer is and what it may do, as a verified credential states it. The transport decides the grant of each link,
+ * and the core enforces it. Immutable.
  *
  * @param userId the identity service's name for the user; empty without a login
  * @param metadata what the identity service says about the user to every peer
  * @param issuedAtMs wall time of the login; 0 without a login, and such a grant cannot be revoked
  * @param expiresAtMs wall time from which the grant is void, or {@link #NEVER}
- * @param provider the name of the provider that accepted the login; empty for a development login, and for one that release 0.2 issued
+ * @param provider the name of the provider that accepted the login; empty for a development login, and for one that
+ *     release 0.2 issued
  */
 public record Grant(
         String userId,
@@ -33,7 +34,10 @@ public record Grant(
 
     private static final int VERSION = 1;
 
-    /** The provider travels in this field of the metadata, because released peers reject a grant with a further component. */
+    /**
+     * The provider travels in this field of the metadata, because released peers reject a grant with a further
+     * component.
+     */
     private static final String PROVIDER_FIELD = "$provider";
 
     /** A grant without a provider. */

@@ -11,8 +11,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The document ids that satisfy a conjunction of terms, such as {@code _id.shop = 'north'}. It holds only hashes of the terms, which are
- * enough to compare two sets. A term is either an equality, with one hash for the field and one for the value, or opaque. Immutable.
+ * The document ids that satisfy a conjunction of terms, such as {@code _id.shop = 'north'}. It holds only hashes of the
+ * terms, which are enough to compare two sets. A term is either an equality, with one hash for the field and one for
+ * the value, or opaque. Immutable.
  */
 public final class IdSet implements Comparable<IdSet> {
 

@@ -11,8 +11,9 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Rewrites a permission rule in disjunctive normal form: as a union of {@link IdSet}s. So {@code _id.shop IN ['north', 'south']} is seen
- * to include {@code _id.shop = 'north'}. It understands AND, OR, equality, lists and prefixes; any other part is an opaque term.
+ * Rewrites a permission rule in disjunctive normal form: as a union of {@link IdSet}s. So
+ * {@code _id.shop IN ['north', 'south']} is seen to include {@code _id.shop = 'north'}. It understands AND, OR,
+ * equality, lists and prefixes; any other part is an opaque term.
  */
 final class NormalForm {
 
@@ -86,7 +87,10 @@ final class NormalForm {
         return opaque(rule);
     }
 
-    /** A prefix such as {@code north/17/} fixes the part of the field up to each of its separators, and so is a conjunction of equalities. */
+    /**
+     * A prefix such as {@code north/17/} fixes the part of the field up to each of its separators, and so is a
+     * conjunction of equalities.
+     */
     private static IdSet prefix(String field, String prefix) {
         int[] ends = IntStream.rangeClosed(1, prefix.length())
                 .filter(end -> !Character.isLetterOrDigit(prefix.charAt(end - 1)))

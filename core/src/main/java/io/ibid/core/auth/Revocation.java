@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A signed, permanent order to reject the logins that match a filter and are not newer than the order. Immutable.
  *
- * <p>The filter is a DQL condition over {@code userID}, {@code identityServiceMetadata}, {@code provider} and {@code peerKey}. For a device
- * whose key it spells out, it also covers later logins: a lost device holds a token that its user's other devices still need.
+ * <p>The filter is a DQL condition over {@code userID}, {@code identityServiceMetadata}, {@code provider} and
+ * {@code peerKey}. For a device whose key it spells out, it also covers later logins: a lost device holds a token that
+ * its user's other devices still need.
  *
- * <p>Release 0.2 knows only the first two fields, and cannot decode a filter that reads another: its peers would not pass the revocation on,
- * and its members of a cluster could not open the database. So such a filter is <em>wrapped</em>: the encoding has the filter {@code false},
- * and carries the real one in its args.
+ * <p>Release 0.2 knows only the first two fields, and cannot decode a filter that reads another: its peers would not
+ * pass the revocation on, and its members of a cluster could not open the database. So such a filter is
+ * <em>wrapped</em>: the encoding has the filter {@code false}, and carries the real one in its args.
  */
 public final class Revocation {
 
@@ -183,7 +184,10 @@ public final class Revocation {
                 .build());
     }
 
-    /** Whether the filter or its args spell out the device's key. So {@code peerKey != :kept} does not bar all other devices for ever. */
+    /**
+     * Whether the filter or its args spell out the device's key. So {@code peerKey != :kept} does not bar all other
+     * devices for ever.
+     */
     public boolean names(PeerKey device) {
         return isWrapped && (filter + Json.write(args)).contains(device.toString());
     }

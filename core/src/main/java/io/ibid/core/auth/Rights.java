@@ -5,8 +5,8 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a login may read and write, as hashes that are small enough for a presence record. They tell which paths of the mesh can carry
- * which documents, and never decide what a link carries. Immutable.
+ * What a login may read and write, as hashes that are small enough for a presence record. They tell which paths of the
+ * mesh can carry which documents, and never decide what a link carries. Immutable.
  */
 public record Rights(RuleSummary read, RuleSummary write) {
 

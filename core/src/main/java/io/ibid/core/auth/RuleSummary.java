@@ -30,8 +30,8 @@ public record RuleSummary(SortedMap<Integer, List<IdSet>> byCollection) {
     }
 
     /**
-     * The rules of a collection that do not fit become one opaque term, and so do all collections for which no space is left. Equal
-     * logins still have equal summaries then.
+     * The rules of a collection that do not fit become one opaque term, and so do all collections for which no space is
+     * left. Equal logins still have equal summaries then.
      *
      * @param permissions of which the rules are a half
      */

@@ -174,7 +174,10 @@ public final class Rules {
         return everything || byCollection.containsKey(collection);
     }
 
-    /** Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger hash. */
+    /**
+     * Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger
+     * hash.
+     */
     public long tag(String collection) {
         Entry entry = byCollection.get(collection);
         return coversAll(collection) ? 0 : entry == null ? TAG_NONE : entry.tag();

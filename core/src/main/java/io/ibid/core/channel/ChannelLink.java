@@ -54,8 +54,8 @@ public interface ChannelLink {
     long queuedBytes();
 
     /**
-     * The most bytes that the next piece of bulk data may have, so that documents do not wait behind it. If it is 0, the handler gets
-     * {@code drained} once there is capacity.
+     * The most bytes that the next piece of bulk data may have, so that documents do not wait behind it. If it is 0,
+     * the handler gets {@code drained} once there is capacity.
      */
     default int bulkAllowance() {
         return Integer.MAX_VALUE;
@@ -83,6 +83,8 @@ public interface ChannelLink {
         return actor -> false;
     }
 
-    /** Records a fault of the remote peer that does not end the session. The peer's status shows it as the last error. */
+    /**
+     * Records a fault of the remote peer that does not end the session. The peer's status shows it as the last error.
+     */
     void reportFault(String description);
 }

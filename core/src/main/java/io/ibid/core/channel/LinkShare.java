@@ -3,8 +3,8 @@ package io.ibid.core.channel;
 import io.ibid.core.threshold.Threshold;
 
 /**
- * Bounds what one side channel has queued on a link. The frames of other channels do not count, so a link that is busy with documents still
- * carries this channel. Loop only.
+ * Bounds what one side channel has queued on a link. The frames of other channels do not count, so a link that is busy
+ * with documents still carries this channel. Loop only.
  */
 public final class LinkShare {
     private final ChannelLink link;

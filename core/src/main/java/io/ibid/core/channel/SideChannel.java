@@ -12,7 +12,10 @@ public interface SideChannel {
         return new byte[0];
     }
 
-    /** Starts the protocol with a remote peer whose handshake is complete. If this throws, the channel keeps nothing of the link. */
+    /**
+     * Starts the protocol with a remote peer whose handshake is complete. If this throws, the channel keeps nothing of
+     * the link.
+     */
     Handler open(ChannelLink link);
 
     /** The protocol's state for one remote peer, for as long as the session lasts. */

@@ -10,8 +10,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who made an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own ({@link Author}). Bit 127
- * (the first bit of the first byte) is set for the actors of INITIAL documents and clear for all others. Immutable.
+ * Who made an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own
+ * ({@link Author}). Bit 127 (the first bit of the first byte) is set for the actors of INITIAL documents and clear for
+ * all others. Immutable.
  */
 public final class Actor implements Comparable<Actor> {
 
@@ -47,7 +48,8 @@ public final class Actor implements Comparable<Actor> {
     }
 
     /**
-     * The actor that writes an INITIAL document: a function of what is written, so that equal seeds are one event everywhere.
+     * The actor that writes an INITIAL document: a function of what is written, so that equal seeds are one event
+     * everywhere.
      *
      * @param canonicalContent the typed content, see {@link InitialContent#canonicalBytes()}
      */

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event table of a document: at which local commit each dot that still has a cell arrived here. Local knowledge that is never
- * sent; it answers "what is new since my commit C". A whole event arrives at once, so a document has one to four entries as a
- * rule, however many fields it has. Sorted by dot, immutable.
+ * The event table of a document: at which local commit each dot that still has a cell arrived here. Local knowledge
+ * that is never sent; it answers "what is new since my commit C". A whole event arrives at once, so a document has one
+ * to four entries as a rule, however many fields it has. Sorted by dot, immutable.
  */
 public final class Arrivals {
 
@@ -66,7 +66,10 @@ public final class Arrivals {
         return index < 0 ? PENDING : commits[index];
     }
 
-    /** The table of exactly the dots that have a cell in the slots; those that are new here arrive with the given commit. */
+    /**
+     * The table of exactly the dots that have a cell in the slots; those that are new here arrive with the given
+     * commit.
+     */
     Arrivals settled(Slots slots, long commit) {
         return settled(distinctDots(slots), commit);
     }

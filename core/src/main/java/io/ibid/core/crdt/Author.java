@@ -10,18 +10,18 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The name under which a store writes a document. Each opening of the store writes under an {@link Actor} of its own, which consists of
- * the author's first 12 bytes and the opening's random id. Immutable.
+ * The name under which a store writes a document. Each opening of the store writes under an {@link Actor} of its own,
+ * which consists of the author's first 12 bytes and the opening's random id. Immutable.
  *
- * <p>An entry of a version vector means "all events of this actor up to this time". So an actor may write a document only while its copy
- * has all events that the actor has ever issued on that document; otherwise other replicas would drop the missing ones. A store can lose
- * its own events in two ways:
+ * <p>An entry of a version vector means "all events of this actor up to this time". So an actor may write a document
+ * only while its copy has all events that the actor has ever issued on that document; otherwise other replicas would
+ * drop the missing ones. A store can lose its own events in two ways:
  *
  * <ul>
- *   <li><b>It discards them</b>, by an eviction or by purging a tombstone. The store knows that, leaves a stub, and continues under the
- *       author's {@link #successor}.
- *   <li><b>It is rolled back</b>, or copied. The store cannot know that, so an opening does not continue the actor of an earlier one
- *       ({@link #actorFor}).
+ *   <li><b>It discards them</b>, by an eviction or by purging a tombstone. The store knows that, leaves a stub, and
+ *       continues under the author's {@link #successor}.
+ *   <li><b>It is rolled back</b>, or copied. The store cannot know that, so an opening does not continue the actor of
+ *       an earlier one ({@link #actorFor}).
  * </ul>
  *
  * <p>See docs/internals/decisions/rollbacks.md.
@@ -81,8 +81,9 @@ public record Author(Actor name) {
     /**
      * The actor under which an opening writes a document that has all events of this author.
      *
-     * <p>Every actor stays in the version vector for good. So a document that has its share of this author's actors gets no further one,
-     * and each opening draws one of them. Two histories of a store then collide only if they draw the same.
+     * <p>Every actor stays in the version vector for good. So a document that has its share of this author's actors
+     * gets no further one, and each opening draws one of them. Two histories of a store then collide only if they draw
+     * the same.
      */
     public Actor actorFor(VersionVector document, int opening) {
         Actor own = actor(opening);
@@ -97,8 +98,9 @@ public record Author(Actor name) {
     }
 
     /**
-     * The time of the last event that this store has written in the document as this author; 0 for none. A version with that event has all
-     * earlier ones. The opening's own event goes first, because a later one can only be from a copy of the store.
+     * The time of the last event that this store has written in the document as this author; 0 for none. A version with
+     * that event has all earlier ones. The opening's own event goes first, because a later one can only be from a copy
+     * of the store.
      */
     public long lastEvent(VersionVector document, int opening) {
         long last = document.get(actor(opening));
@@ -111,7 +113,9 @@ public record Author(Actor name) {
         return last;
     }
 
-    /** Whether the document has the event that {@link #lastEvent} has returned for another version of it; true for 0. */
+    /**
+     * Whether the document has the event that {@link #lastEvent} has returned for another version of it; true for 0.
+     */
     public boolean hasEvent(VersionVector document, long hlc) {
         for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
             if (document.hlc(first) == hlc) {

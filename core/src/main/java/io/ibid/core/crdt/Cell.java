@@ -13,7 +13,10 @@ public sealed interface Cell {
     /** An explicitly empty map. */
     Cell MAP_MARKER = new MapMarker();
 
-    /** The type of the variant that this cell belongs to: {@link SlotKey#rank()}, and -1 for a removal, which may stand anywhere. */
+    /**
+     * The type of the variant that this cell belongs to: {@link SlotKey#rank()}, and -1 for a removal, which may stand
+     * anywhere.
+     */
     int rank();
 
     /** Any value but MISSING, replaced as a whole. */

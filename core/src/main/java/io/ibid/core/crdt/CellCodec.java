@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Slot keys and cells as bytes, the same in the change log and on the wire: values are deterministic CBOR, numbers varints (signed
- * ones in zigzag form), a key is its depth, its names and the rank of its type. What does not come out of the writer is refused.
+ * Slot keys and cells as bytes, the same in the change log and on the wire: values are deterministic CBOR, numbers
+ * varints (signed ones in zigzag form), a key is its depth, its names and the rank of its type. What does not come out
+ * of the writer is refused.
  */
 public final class CellCodec {
 

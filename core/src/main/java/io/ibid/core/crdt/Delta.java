@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica tells another about a document. It is merged like a whole document, but it holds only the slots in which
- * something is new; for the others it names, in {@code floor}, what the receiver must have already. So it fits every receiver
- * that knows at least the floor, whatever else it knows and from whom.
+ * What one replica tells another about a document. It is merged like a whole document, but it holds only the slots in
+ * which something is new; for the others it names, in {@code floor}, what the receiver must have already. So it fits
+ * every receiver that knows at least the floor, whatever else it knows and from whom.
  *
  * <p>Immutable; the slots must not be changed.
  *
@@ -34,7 +34,10 @@ public record Delta(
     /** No counter was ever removed. */
     static final SortedMap<Path, Dot> NO_EPOCHS = Collections.emptySortedMap();
 
-    /** Says only which events there are. Like every delta it fits who knows its floor: here that is who has all of it already. */
+    /**
+     * Says only which events there are. Like every delta it fits who knows its floor: here that is who has all of it
+     * already.
+     */
     public static Delta digest(VersionVector vv) {
         return new Delta(vv, VersionVector.EMPTY, NO_EPOCHS, new Slots(0), false, vv, null);
     }
@@ -60,8 +63,8 @@ public record Delta(
     }
 
     /**
-     * What every decoder must check before a delta is used: that it is one which some document can have. A delta that passes
-     * cannot make {@link Document#merge} fail.
+     * What every decoder must check before a delta is used: that it is one which some document can have. A delta that
+     * passes cannot make {@link Document#merge} fail.
      *
      * @return this
      * @throws MalformedException naming what is wrong

@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A delta as self-contained bytes, for the change log, staging and tests (a session has its own form with dictionaries):
+ * A delta as self-contained bytes, for the change log, staging and tests (a session has its own form with
+ * dictionaries):
  *
  * <pre>
  * flags      1 byte: 1 complete, 2 with hint
@@ -22,8 +23,8 @@ import java.util.TreeMap;
  * hint       struct
  * </pre>
  *
- * Counts and times are varints; a dot is a position in vv and a distance to the time there, so none can lie beyond it. Everything is
- * sorted, and there is one encoding of every delta.
+ * Counts and times are varints; a dot is a position in vv and a distance to the time there, so none can lie beyond it.
+ * Everything is sorted, and there is one encoding of every delta.
  */
 public final class DeltaCodec {
 

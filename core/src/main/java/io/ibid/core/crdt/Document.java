@@ -12,17 +12,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one replicated document: a causal delta-CRDT (Almeida, Shoker, Baquero 2018) made of cells under dots and a version
- * vector as causal context.
+ * The state of one replicated document: a causal delta-CRDT (Almeida, Shoker, Baquero 2018) made of cells under dots
+ * and a version vector as causal context.
  *
- * <p>A cell that one side has and the other lacks was either removed there (its dot is covered by the other side's vector) or is
- * new to it (not covered). That is all there is to merging, and it is why concurrent values of a register are all kept although
- * only the greatest dot is shown: were the loser dropped at merge, a concurrent DELETE that has seen only the winner would leave
- * nothing on one replica and the loser on another, with equal vectors, and nothing would ever repair it.
+ * <p>A cell that one side has and the other lacks was either removed there (its dot is covered by the other side's
+ * vector) or is new to it (not covered). That is all there is to merging, and it is why concurrent values of a register
+ * are all kept although only the greatest dot is shown: were the loser dropped at merge, a concurrent DELETE that has
+ * seen only the winner would leave nothing on one replica and the loser on another, with equal vectors, and nothing
+ * would ever repair it.
  *
- * <p>Equal version vectors mean equal live cells. Removals that left no cell are remembered in {@link #reap()}; a receiver that
- * may lack one of them gets the complete state, in which absence means removal. So field removals need no lifetime: their cells
- * can be purged at any time ({@link #reapTombs}).
+ * <p>Equal version vectors mean equal live cells. Removals that left no cell are remembered in {@link #reap()}; a
+ * receiver that may lack one of them gets the complete state, in which absence means removal. So field removals need no
+ * lifetime: their cells can be purged at any time ({@link #reapTombs}).
  *
  * <p>Mutable, confined to whoever uses it. Writes go through {@link Edit}, everything else through {@link #merge}.
  */
@@ -78,7 +79,10 @@ public final class Document {
         return reap;
     }
 
-    /** The local commit at which {@link #reap()} grew last, {@link Arrivals#PENDING} before it is committed, 0 for never. */
+    /**
+     * The local commit at which {@link #reap()} grew last, {@link Arrivals#PENDING} before it is committed, 0 for
+     * never.
+     */
     public long reapCommit() {
         return reapCommit;
     }
@@ -134,8 +138,8 @@ public final class Document {
     }
 
     /**
-     * Whether readers see the document: an author's INSERT is not deleted, or a field has survived a DELETE by being updated
-     * concurrently (a husk) and husks are shown.
+     * Whether readers see the document: an author's INSERT is not deleted, or a field has survived a DELETE by being
+     * updated concurrently (a husk) and husks are shown.
      */
     public boolean visible(boolean hideHusks) {
         if (exists()) {
@@ -160,8 +164,8 @@ public final class Document {
     }
 
     /**
-     * The values that concurrent writes have left at the path, what is shown first: one element per live cell of a register or an
-     * attachment, one for each other type. Empty when the field is absent.
+     * The values that concurrent writes have left at the path, what is shown first: one element per live cell of a
+     * register or an attachment, one for each other type. Empty when the field is absent.
      */
     public List<Sibling> siblings(Path path) {
         return Variants.siblings(this, path);
@@ -178,13 +182,17 @@ public final class Document {
     /**
      * Begins a local event. One edit per document and transaction: its later statements write with the same one.
      *
-     * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Author} allows
+     * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Author}
+     *     allows
      */
     public Edit edit(Dot dot) {
         return edit(dot, vv);
     }
 
-    /** Continues with an event on a copy that was edited before under the same dot; {@code before} is the vector when it began. */
+    /**
+     * Continues with an event on a copy that was edited before under the same dot; {@code before} is the vector when it
+     * began.
+     */
     public Edit edit(Dot dot, VersionVector before) {
         return new Edit(this, dot, before);
     }
@@ -198,8 +206,9 @@ public final class Document {
     }
 
     /**
-     * Purges field removals: their cells go, their dots go into {@link #reap()}. Safe at any time and without asking anybody; a
-     * peer that lacks one of them gets the complete state from now on. Slots with a live cell are left alone.
+     * Purges field removals: their cells go, their dots go into {@link #reap()}. Safe at any time and without asking
+     * anybody; a peer that lacks one of them gets the complete state from now on. Slots with a live cell are left
+     * alone.
      *
      * @param beforeMs removals made before this time (milliseconds since 1970, by their dots) go
      * @param keep of the later ones, so many of the newest stay
@@ -259,8 +268,8 @@ public final class Document {
     }
 
     /**
-     * The dots of all cells that a receiver with this knowledge lacks, and {@link #reap()} when it has grown since: a receiver
-     * that covers all of them has every event of this document.
+     * The dots of all cells that a receiver with this knowledge lacks, and {@link #reap()} when it has grown since: a
+     * receiver that covers all of them has every event of this document.
      */
     public List<Dot> digest(Known known) {
         return Extraction.digest(this, known);

@@ -6,8 +6,8 @@ import io.ibid.core.threshold.StoreThreshold;
 import java.util.function.Supplier;
 
 /**
- * The bounds on the actors and dots of a document. Neither a write nor a merge may pass them, but a deletion always succeeds.
- * Stateless.
+ * The bounds on the actors and dots of a document. Neither a write nor a merge may pass them, but a deletion always
+ * succeeds. Stateless.
  */
 public final class DocumentBounds {
 
@@ -24,7 +24,10 @@ public final class DocumentBounds {
                 && dots + delta.slots().cells() <= StoreThreshold.DOCUMENT_DOTS.value();
     }
 
-    /** Whether the delta may be merged. A document that is already beyond a bound takes every delta that adds nothing to that count. */
+    /**
+     * Whether the delta may be merged. A document that is already beyond a bound takes every delta that adds nothing to
+     * that count.
+     */
     public static boolean fits(Document document, Delta delta) {
         if (surelyFits(document.vv.size(), document.arrivals.size(), delta) || delta.isTombstone()) {
             return true;

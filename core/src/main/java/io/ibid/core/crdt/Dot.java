@@ -3,8 +3,8 @@ package io.ibid.core.crdt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of one event on one document: who wrote it, and when by the hybrid clock. All cells that a transaction writes in a
- * document share its dot. Ordered by time (unsigned), then actor: this is the "last" of last-writer-wins.
+ * The name of one event on one document: who wrote it, and when by the hybrid clock. All cells that a transaction
+ * writes in a document share its dot. Ordered by time (unsigned), then actor: this is the "last" of last-writer-wins.
  *
  * @param hlc a {@link HybridClock} time: 48 bit of milliseconds since 1970, 16 bit of counter; 0 only in {@link #ZERO}
  */

@@ -28,8 +28,9 @@ public interface DotCodec {
     Dot read(ByteReader in);
 
     /**
-     * Dots as a position in a document's vector and a distance to its time there: three bytes where the plain form has 25. What is
-     * read is {@link Dot#ZERO} or covered by the vector; anything else is malformed. One instance reads one stream.
+     * Dots as a position in a document's vector and a distance to its time there: three bytes where the plain form
+     * has 25. What is read is {@link Dot#ZERO} or covered by the vector; anything else is malformed. One instance reads
+     * one stream.
      */
     static DotCodec within(VersionVector vv) {
         return new DotCodec() {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One local event on one document: everything that a transaction writes in it, under one dot.
  *
- * <p>A statement starts with what it is ({@link #insert}, {@link #update}, {@link #delete}, {@link #initial}) and then writes
- * fields. A write replaces all cells that it finds in its slot, those that readers do not see included: it has seen them, so it
- * supersedes them everywhere. Counters are the exception, there everybody has a cell of his own.
+ * <p>A statement starts with what it is ({@link #insert}, {@link #update}, {@link #delete}, {@link #initial}) and then
+ * writes fields. A write replaces all cells that it finds in its slot, those that readers do not see included: it has
+ * seen them, so it supersedes them everywhere. Counters are the exception, there everybody has a cell of his own.
  *
  * <p>The document is changed at once; {@link #delta()} is the change, for the log and for other replicas.
  */
@@ -65,8 +65,8 @@ public final class Edit implements FieldWriter {
     // ---- what a statement decides before it writes fields
 
     /**
-     * INSERT or upsert: from here on the document exists. Where readers see nothing, nothing of an older life may come back: cells
-     * of a hidden husk are removed first.
+     * INSERT or upsert: from here on the document exists. Where readers see nothing, nothing of an older life may come
+     * back: cells of a hidden husk are removed first.
      */
     public void insert(boolean hideHusks) {
         if (!document.visible(hideHusks) && document.hasLiveCells() && !Ablation.HIDEINSERT.isOn()) {
@@ -104,8 +104,8 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * Writes a document as it was "at the beginning of time": under a dot that is a function of its content, so that all replicas
-     * that start with the same defaults have the same event, and any real write is later.
+     * Writes a document as it was "at the beginning of time": under a dot that is a function of its content, so that
+     * all replicas that start with the same defaults have the same event, and any real write is later.
      *
      * @return false when the id is known here, alive, hidden or deleted: then nothing is written
      */
@@ -162,9 +162,9 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * Adds to a counter. The event replaces this actor's own cell of the current epoch and what is left of older epochs; the
-     * others' shares of the current epoch stay. Where no counter is, it joins the epoch that everybody counts in who knows of no
-     * RESTART, so that the first increments of two peers add up.
+     * Adds to a counter. The event replaces this actor's own cell of the current epoch and what is left of older
+     * epochs; the others' shares of the current epoch stay. Where no counter is, it joins the epoch that everybody
+     * counts in who knows of no RESTART, so that the first increments of two peers add up.
      */
     public void increment(Path path, long amount) {
         SlotKey key = slotKey(path, FieldType.COUNTER);

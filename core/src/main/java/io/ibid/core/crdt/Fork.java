@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds cells of a document that a delta's version vector covers, although its sender cannot have seen them. That happens if two histories
- * of a store have written under one actor, as a rolled-back store of release 0.3.0 does. The merge would drop such a cell, or the sender
- * would never get it.
+ * Finds cells of a document that a delta's version vector covers, although its sender cannot have seen them. That
+ * happens if two histories of a store have written under one actor, as a rolled-back store of release 0.3.0 does. The
+ * merge would drop such a cell, or the sender would never get it.
  *
- * <p>Such a cell moves to an actor of its own, and keeps its time. The actor is a hash of the cell's dot, so all replicas choose the same.
- * A fork that leaves no such cell is not found, such as one in which both histories have only incremented a counter. One use.
+ * <p>Such a cell moves to an actor of its own, and keeps its time. The actor is a hash of the cell's dot, so all
+ * replicas choose the same. A fork that leaves no such cell is not found, such as one in which both histories have only
+ * incremented a counter. One use.
  */
 final class Fork {
     private final Document document;
@@ -34,7 +35,10 @@ final class Fork {
         return isFound;
     }
 
-    /** A deletion leaves no cell, so it gets a second removal event. The sender then lacks a removal, and is sent the complete document. */
+    /**
+     * A deletion leaves no cell, so it gets a second removal event. The sender then lacks a removal, and is sent the
+     * complete document.
+     */
     private boolean separateDeletion() {
         VersionVector reap = document.reap;
         // Every replica that has seen a deletion has it among its removals.

@@ -7,8 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a deleted document's last values were, so that its tombstone still finds the way to those whose subscription decides on
- * them. At most {@link StoreThreshold#TOMBSTONE_HINT_BYTES}; a field that does not fit is left out, and predicates on it stay undecided. Immutable.
+ * What a deleted document's last values were, so that its tombstone still finds the way to those whose subscription
+ * decides on them. At most {@link StoreThreshold#TOMBSTONE_HINT_BYTES}; a field that does not fit is left out, and
+ * predicates on it stay undecided. Immutable.
  */
 public record Hint(Value.Struct fields) {
 

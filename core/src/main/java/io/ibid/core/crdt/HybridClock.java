@@ -5,23 +5,26 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
- * A hybrid logical clock (Kulkarni et al. 2014): close to the wall clock, but never behind anything it has seen, so that what
- * happens after an event also has the greater time. A time is 48 bit of milliseconds since 1970 and 16 bit of counter, compared as
- * an unsigned number; the counter overflows into the milliseconds.
+ * A hybrid logical clock (Kulkarni et al. 2014): close to the wall clock, but never behind anything it has seen, so
+ * that what happens after an event also has the greater time. A time is 48 bit of milliseconds since 1970 and 16 bit of
+ * counter, compared as an unsigned number; the counter overflows into the milliseconds.
  *
- * <p><b>Lease.</b> After a restart the clock begins at the stored {@link #ceiling()}, above everything it has issued, even if
- * the wall clock went back or the last commits were lost. For that, a commit whose time reached the ceiling stores the new one in
- * the same batch: after {@link #tick}, compare {@link #ceiling()} with what is stored.
+ * <p><b>Lease.</b> After a restart the clock begins at the stored {@link #ceiling()}, above everything it has issued,
+ * even if the wall clock went back or the last commits were lost. For that, a commit whose time reached the ceiling
+ * stores the new one in the same batch: after {@link #tick}, compare {@link #ceiling()} with what is stored.
  *
- * <p><b>Future times.</b> Times up to {@link StoreThreshold#CLOCK_ADOPTED_AHEAD_MS} ahead of the wall clock are adopted. Later ones are accepted with
- * their document but not adopted: only writes to such a document go beyond them ({@link #timeFor}), so one wrong clock infects the
- * documents that it wrote and not the mesh. Beyond the hard bound they are refused, or a field could be frozen for ever.
+ * <p><b>Future times.</b> Times up to {@link StoreThreshold#CLOCK_ADOPTED_AHEAD_MS} ahead of the wall clock are
+ * adopted. Later ones are accepted with their document but not adopted: only writes to such a document go beyond them
+ * ({@link #timeFor}), so one wrong clock infects the documents that it wrote and not the mesh. Beyond the hard bound
+ * they are refused, or a field could be frozen for ever.
  *
- * <p><b>Correction.</b> When the wall clock is set back by more than {@link StoreThreshold#CLOCK_MISDATED_AHEAD_MS}, this clock and its
- * lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all that: an event is later than
- * everything in its document's vector, and {@link Author} covers documents that were discarded.
+ * <p><b>Correction.</b> When the wall clock is set back by more than {@link StoreThreshold#CLOCK_MISDATED_AHEAD_MS},
+ * this clock and its lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all
+ * that: an event is later than everything in its document's vector, and {@link Author} covers documents that were
+ * discarded.
  *
- * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the holder of the write lock.
+ * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the holder
+ * of the write lock.
  */
 public final class HybridClock {
 
@@ -60,7 +63,10 @@ public final class HybridClock {
         return Math.clamp(milliseconds, 0, MILLISECONDS_MAX) << COUNTER_BITS;
     }
 
-    /** The time for a local transaction: greater than all that were issued or adopted since the wall clock was last corrected. */
+    /**
+     * The time for a local transaction: greater than all that were issued or adopted since the wall clock was last
+     * corrected.
+     */
     public long tick(long wallMs) {
         if (isFarAhead(last, wallMs)) {
             // If the wrong date has issued no time, the lease is still right.
@@ -92,8 +98,8 @@ public final class HybridClock {
     }
 
     /**
-     * The time at which a transaction writes a document: its tick, or beyond all that the document has seen. That is more than the
-     * tick only for documents with times too far ahead to be adopted, or adopted shortly before a crash.
+     * The time at which a transaction writes a document: its tick, or beyond all that the document has seen. That is
+     * more than the tick only for documents with times too far ahead to be adopted, or adopted shortly before a crash.
      */
     public static long timeFor(VersionVector vv, long tick) {
         long seen = vv.maxHlc();

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The join of a document with a delta: in every slot that the delta speaks about, a cell stays if both sides have it or if the
- * side without it does not cover its dot. One scan both sorted lists of slots.
+ * The join of a document with a delta: in every slot that the delta speaks about, a cell stays if both sides have it or
+ * if the side without it does not cover its dot. One scan both sorted lists of slots.
  */
 final class Merge {
 

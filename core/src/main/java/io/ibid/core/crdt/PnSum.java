@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The arithmetic of PN counters, the same on every replica: integers add up exactly (a sum beyond 64 bits becomes a float); as
- * soon as one share is a float, all are added as floats in the order of their actors, because float addition is not associative.
- * Floats stop at the greatest finite one instead of becoming infinite.
+ * The arithmetic of PN counters, the same on every replica: integers add up exactly (a sum beyond 64 bits becomes a
+ * float); as soon as one share is a float, all are added as floats in the order of their actors, because float addition
+ * is not associative. Floats stop at the greatest finite one instead of becoming infinite.
  */
 final class PnSum {
 

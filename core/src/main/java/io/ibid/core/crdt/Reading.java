@@ -5,7 +5,8 @@ import io.ibid.core.value.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a document's state means to its readers: a pure function of the state, so replicas with equal vectors show the same.
+ * What a document's state means to its readers: a pure function of the state, so replicas with equal vectors show the
+ * same.
  *
  * @param exists an author's INSERT is not deleted
  * @param root the fields, with all type variants

@@ -8,8 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Moves the events that a wrong clock has dated in the future back to the present. They keep their actors and their order, so the
- * document reads and merges as if the clock had been right. That holds only while no other replica has any of these events. One use.
+ * Moves the events that a wrong clock has dated in the future back to the present. They keep their actors and their
+ * order, so the document reads and merges as if the clock had been right. That holds only while no other replica has
+ * any of these events. One use.
  */
 public final class Redating {
     private final long presentHlc;

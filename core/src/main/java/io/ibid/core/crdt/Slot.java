@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells of one path and type, by ascending dot: one as a rule, several after concurrent writes ("siblings") until a later
- * write that has seen them replaces them. Never empty. Immutable.
+ * The cells of one path and type, by ascending dot: one as a rule, several after concurrent writes ("siblings") until a
+ * later write that has seen them replaces them. Never empty. Immutable.
  */
 public final class Slot {
 
@@ -62,7 +62,10 @@ public final class Slot {
         return index < 0 ? null : cells[index];
     }
 
-    /** The position of the live cell with the greatest dot, which is what a reader is shown; -1 when only removals are left. */
+    /**
+     * The position of the live cell with the greatest dot, which is what a reader is shown; -1 when only removals are
+     * left.
+     */
     public int winner() {
         for (int i = dots.length - 1; i >= 0; i--) {
             if (!(cells[i] instanceof Cell.Tomb)) {

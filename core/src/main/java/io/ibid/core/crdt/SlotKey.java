@@ -5,9 +5,9 @@ import io.ibid.core.value.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where cells live: a path together with a type, so that a register and a map under one name do not touch each other. The root has
- * one slot of its own, {@link #EXIST}; every other slot has a path of at least one key. Ordered by path, then type rank, so that
- * what stands below a path follows it at once.
+ * Where cells live: a path together with a type, so that a register and a map under one name do not touch each other.
+ * The root has one slot of its own, {@link #EXIST}; every other slot has a path of at least one key. Ordered by path,
+ * then type rank, so that what stands below a path follows it at once.
  *
  * @param type null only for {@link #EXIST}
  */

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of a document or a delta, sorted by key: two parallel arrays, because most documents have a few dozen of them, are
- * built in order and scanned as a whole. Mutable while being built; what a {@link Delta} holds is never changed again.
+ * The slots of a document or a delta, sorted by key: two parallel arrays, because most documents have a few dozen of
+ * them, are built in order and scanned as a whole. Mutable while being built; what a {@link Delta} holds is never
+ * changed again.
  */
 public final class Slots {
 

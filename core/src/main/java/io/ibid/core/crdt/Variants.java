@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading rules. Per slot: the live cell with the greatest dot, for counters the sum of what counts. Per key: of the variants
- * of several types the one with the greatest dot, a map counting as late as the last thing in it.
+ * The reading rules. Per slot: the live cell with the greatest dot, for counters the sum of what counts. Per key: of
+ * the variants of several types the one with the greatest dot, a map counting as late as the last thing in it.
  */
 final class Variants {
 
@@ -37,7 +37,10 @@ final class Variants {
         return new Reading(exists, root == null ? new Node.Branch(new String[0], new Field[0], Dot.ZERO) : root);
     }
 
-    /** The map of what stands in the slots [from, to), whose paths agree in their first {@code depth} keys; null when absent. */
+    /**
+     * The map of what stands in the slots [from, to), whose paths agree in their first {@code depth} keys; null when
+     * absent.
+     */
     private Node.@Nullable Branch branch(int from, int to, int depth, @Nullable Dot marker) {
         String[] names = new String[Math.min(to - from, 32)];
         Field[] fields = new Field[names.length];
@@ -123,7 +126,9 @@ final class Variants {
         return winner >= 0 && (!(slot.cell(winner) instanceof Cell.Counter) || counter(slot, rememberedEpoch) != null);
     }
 
-    /** The sum of what was counted since the latest RESTART that is known, whether its own cell is still here or not. */
+    /**
+     * The sum of what was counted since the latest RESTART that is known, whether its own cell is still here or not.
+     */
     private static @Nullable Node counter(Slot slot, Dot rememberedEpoch) {
         Dot epoch = currentEpoch(slot, rememberedEpoch);
         Dot last = null;
@@ -155,8 +160,8 @@ final class Variants {
     }
 
     /**
-     * Everything that concurrent writes have left at the path, what is shown first: one element per live cell of a register or an
-     * attachment, one for each other type.
+     * Everything that concurrent writes have left at the path, what is shown first: one element per live cell of a
+     * register or an attachment, one for each other type.
      */
     static List<Sibling> siblings(Document document, Path path) {
         Field field = document.reading().field(path);

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of events that a document state includes: per actor the time of its latest one, meaning "all events of this actor up to
- * then". Sorted by actor; an actor without events has no entry. Immutable, so it is shared freely.
+ * The set of events that a document state includes: per actor the time of its latest one, meaning "all events of this
+ * actor up to then". Sorted by actor; an actor without events has no entry. Immutable, so it is shared freely.
  */
 public final class VersionVector {
 

@@ -12,7 +12,10 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.progress.InitialSync;
 
-/** Puts the system parameters into effect: derives the settings of statements, and updates the parts that keep a copy of a parameter. */
+/**
+ * Puts the system parameters into effect: derives the settings of statements, and updates the parts that keep a copy of
+ * a parameter.
+ */
 final class ActiveSettings {
     private final Parameters parameters;
     private final SyncEngine sync;

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes written changes durable and then visible, in commit order: written, fsynced, published.
  *
- * <p>Group commit: everything that is written during one fsync waits together for the next, so the number of fsyncs adapts to the disk and
- * not to the writers. Nothing is revealed before it is durable: neither an outcome to its writer, nor a snapshot to an observer or a session.
+ * <p>Group commit: everything that is written during one fsync waits together for the next, so the number of fsyncs
+ * adapts to the disk and not to the writers. Nothing is revealed before it is durable: neither an outcome to its
+ * writer, nor a snapshot to an observer or a session.
  *
- * <p>When an fsync fails, its writers learn that their writes are unconfirmed. The store has moved on and cannot take them back, so they stay
- * in the pipeline, and are published once the storage has recovered and made them durable. Loop only.
+ * <p>When an fsync fails, its writers learn that their writes are unconfirmed. The store has moved on and cannot take
+ * them back, so they stay in the pipeline, and are published once the storage has recovered and made them durable. Loop
+ * only.
  */
 final class CommitPipeline {
 
@@ -39,7 +41,10 @@ final class CommitPipeline {
         }
     }
 
-    /** Idle and Fsyncing alternate. Failed lasts until a salvage, and follows a failure from which the storage does not recover. */
+    /**
+     * Idle and Fsyncing alternate. Failed lasts until a salvage, and follows a failure from which the storage does not
+     * recover.
+     */
     private sealed interface Phase {
         Phase IDLE = new Idle();
 
@@ -77,7 +82,10 @@ final class CommitPipeline {
         enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
     }
 
-    /** Adds a write that made no commit. It was decided against earlier writes, so {@code done} waits until those are durable. */
+    /**
+     * Adds a write that made no commit. It was decided against earlier writes, so {@code done} waits until those are
+     * durable.
+     */
     void after(long headCommit, boolean wroteBatch, Consumer<Decided> done) {
         Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
         if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
@@ -145,7 +153,10 @@ final class CommitPipeline {
         group.forEach(entry -> entry.done.accept(unconfirmed));
     }
 
-    /** A salvage has opened the storage again, which ends any failure. Unconfirmed entries are in the state that it has published, or lost. */
+    /**
+     * A salvage has opened the storage again, which ends any failure. Unconfirmed entries are in the state that it has
+     * published, or lost.
+     */
     void restart() {
         if (phase instanceof Phase.Fsyncing) {
             throw new AssertionError("the storage was salvaged during an fsync");
@@ -156,7 +167,10 @@ final class CommitPipeline {
         unconfirmed.forEach(entry -> finish(entry, entry.decided));
     }
 
-    /** Fails the entries whose fsync has not reported back, which releases their snapshots. The loop has ended, so it never will. */
+    /**
+     * Fails the entries whose fsync has not reported back, which releases their snapshots. The loop has ended, so it
+     * never will.
+     */
     void close(Throwable cause) {
         List<Entry> inFlight = phase instanceof Phase.Fsyncing(List<Entry> group) ? group : new ArrayList<>();
         phase = new Phase.Failed(cause);

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Makes each durable commit visible: first to readers, then to observers, then to listeners, and last to sync sessions. Loop only. */
+/**
+ * Makes each durable commit visible: first to readers, then to observers, then to listeners, and last to sync sessions.
+ * Loop only.
+ */
 sealed class CommitPublisher implements CommitPipeline.Publisher permits PrematurePublisher {
     private final Store store;
     private final ReadFailures readFailures;

@@ -62,7 +62,10 @@ final class ContentDestinations implements Destinations {
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
     }
 
-    /** Whether the copy's undelivered changes may include the token. It may also carry one that an earlier, delivered change has added. */
+    /**
+     * Whether the copy's undelivered changes may include the token. It may also carry one that an earlier, delivered
+     * change has added.
+     */
     private boolean mayHaveAddedToken(Published now, RetainedDocuments.Copy copy, UndeliveredContents.Entry entry) {
         if (!References.of(copy.record()).contains(entry.id())) {
             return false;
@@ -108,7 +111,9 @@ final class ContentDestinations implements Destinations {
         return relays;
     }
 
-    /** A breadth-first search from the peers that have a server. No path leads through this peer, which is no member. */
+    /**
+     * A breadth-first search from the peers that have a server. No path leads through this peer, which is no member.
+     */
     private static SortedMap<PeerKey, Integer> search(PresenceGraph graph) {
         SortedMap<PeerKey, Integer> found = new TreeMap<>();
         Queue<PresenceGraph.Member> frontier = new ArrayDeque<>();

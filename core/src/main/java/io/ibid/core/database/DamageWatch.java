@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Notices damage of the store's files. A server only reports it. A device salvages its store while it runs: it ends its sessions, waits for
- * the writes in flight, and repairs the files in one task of the loop, so that no other task meets a closed storage. Loop only, unless a
- * method says otherwise.
+ * Notices damage of the store's files. A server only reports it. A device salvages its store while it runs: it ends its
+ * sessions, waits for the writes in flight, and repairs the files in one task of the loop, so that no other task meets
+ * a closed storage. Loop only, unless a method says otherwise.
  */
 public final class DamageWatch {
     private static final Logger LOG = Logs.of(DamageWatch.class);

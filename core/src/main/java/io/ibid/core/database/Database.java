@@ -37,8 +37,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One open database: creates the parts of the core, connects them, and gives access to them. {@link WritePath} has the path of a write, and
- * {@link CommitPublisher} the order in which the parts see a commit. Each method names the threads that may use its result.
+ * One open database: creates the parts of the core, connects them, and gives access to them. {@link WritePath} has the
+ * path of a write, and {@link CommitPublisher} the order in which the parts see a commit. Each method names the threads
+ * that may use its result.
  */
 public final class Database {
     private final String databaseId;
@@ -188,7 +189,10 @@ public final class Database {
         damageWatch.start();
     }
 
-    /** Any thread. Lets a device salvage itself while it runs. The durable storage of its environment is this one, or a cache of it. */
+    /**
+     * Any thread. Lets a device salvage itself while it runs. The durable storage of its environment is this one, or a
+     * cache of it.
+     */
     public void salvageWith(SalvagingStorage storage) {
         damageWatch.salvageWith(storage);
     }
@@ -287,7 +291,10 @@ public final class Database {
         return losses;
     }
 
-    /** Loop. Calls the listener with each later commit, in order, once it is published. The commit is open only during the call. */
+    /**
+     * Loop. Calls the listener with each later commit, in order, once it is published. The commit is open only during
+     * the call.
+     */
     public void listen(Consumer<Commit> listener) {
         publisher.listen(listener);
     }
@@ -323,11 +330,13 @@ public final class Database {
     }
 
     /**
-     * Loop. Applies this peer's own login, before sync starts and after each new one; {@link Login#NONE} is a logout. Sessions restart if the
-     * user or the permissions have changed. The former user's undelivered work is hidden, and documents that may no longer be read are evicted.
+     * Loop. Applies this peer's own login, before sync starts and after each new one; {@link Login#NONE} is a logout.
+     * Sessions restart if the user or the permissions have changed. The former user's undelivered work is hidden, and
+     * documents that may no longer be read are evicted.
      *
      * @param applied runs on the loop once statements see only what the login may see
-     * @param failed is called before that whenever the storage rejects the change. It is retried, and a later login may take over both calls
+     * @param failed is called before that whenever the storage rejects the change. It is retried, and a later login may
+     *     take over both calls
      */
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
         sync.setLogin(login);

@@ -15,11 +15,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Rejects the writes that would take a database beyond its disk quota. A write that adds no data always passes, so a full database can be
- * emptied.
+ * Rejects the writes that would take a database beyond its disk quota. A write that adds no data always passes, so a
+ * full database can be emptied.
  *
- * <p>The usage is the last {@linkplain #measure measurement} plus an estimate for each write since. Deleted and overwritten data counts until
- * a compaction removes it, and {@link #needsCompaction} says when to force one. Thread-safe.
+ * <p>The usage is the last {@linkplain #measure measurement} plus an estimate for each write since. Deleted and
+ * overwritten data counts until a compaction removes it, and {@link #needsCompaction} says when to force one.
+ * Thread-safe.
  */
 public final class DiskQuota {
     public static final long UNLIMITED = Long.MAX_VALUE;
@@ -56,7 +57,10 @@ public final class DiskQuota {
         lowestBytes = Math.min(lowestBytes, usedBytes.addAndGet(measuredBytes.getAsLong() - before));
     }
 
-    /** Whether dead data may be what rejects writes, or has taken half of the space that was left. Returns true once for each compaction. */
+    /**
+     * Whether dead data may be what rejects writes, or has taken half of the space that was left. Returns true once for
+     * each compaction.
+     */
     public boolean needsCompaction() {
         long used = usedBytes.get();
         if (!mayHaveDeadData || (!hasRejected && used - lowestBytes < limitBytes - used)) {
@@ -123,7 +127,10 @@ public final class DiskQuota {
         return bytes;
     }
 
-    /** What a unit adds, less what it deletes. A unit is atomic, so its deletions can arrive only by making space for its other changes. */
+    /**
+     * What a unit adds, less what it deletes. A unit is atomic, so its deletions can arrive only by making space for
+     * its other changes.
+     */
     private static long growth(Change.Unit unit, Head head) {
         long bytes = 0;
         boolean deletes = deletes(unit);

@@ -8,8 +8,9 @@ import io.ibid.core.store.record.DeliveredKeys;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the end of the disk for removals. An eviction takes space before it frees any, so a database that had filled its disk could not be
- * emptied. Once the reserve is reached, the database is read-only but for removals. Thread-safe; {@link #admit} is for the lock holder.
+ * Keeps the end of the disk for removals. An eviction takes space before it frees any, so a database that had filled
+ * its disk could not be emptied. Once the reserve is reached, the database is read-only but for removals. Thread-safe;
+ * {@link #admit} is for the lock holder.
  */
 public final class DiskReserve {
     /** The reserve is half of the store's size, up to this. */
@@ -147,7 +148,10 @@ public final class DiskReserve {
         };
     }
 
-    /** A login that hides undelivered work copies it and frees nothing. An {@code EVICT} passes even if it retains some copies. */
+    /**
+     * A login that hides undelivered work copies it and frees nothing. An {@code EVICT} passes even if it retains some
+     * copies.
+     */
     private static long writtenBytes(Change.Local transaction, boolean isStatement) {
         long bytes = 0;
         for (Change.DocumentChange document : transaction.documents()) {

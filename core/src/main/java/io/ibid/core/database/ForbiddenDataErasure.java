@@ -15,7 +15,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Erases evicted documents that this device's login may not read from the files, and deletes the contents of such copies. Stateless. */
+/**
+ * Erases evicted documents that this device's login may not read from the files, and deletes the contents of such
+ * copies. Stateless.
+ */
 final class ForbiddenDataErasure {
     /** The tables besides the documents' own that may have held their values. */
     private static final List<Byte> TABLES = List.of(Keys.INDEX_ENTRIES, RetainedKeys.TABLE, Keys.EVICTED, Keys.PARTS);

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Creates and drops indexes. Builds new ones and deletes the entries of dropped ones in steps that queue for the write lock, so that any other
- * writer waits for one step at most. Each step is durable, and {@link #resume} continues after a restart. Loop only.
+ * Creates and drops indexes. Builds new ones and deletes the entries of dropped ones in steps that queue for the write
+ * lock, so that any other writer waits for one step at most. Each step is durable, and {@link #resume} continues after
+ * a restart. Loop only.
  */
 public final class Indexing {
     private static final Logger LOG = Logs.of(Indexing.class);
@@ -141,7 +142,9 @@ public final class Indexing {
         });
     }
 
-    /** {@code cluster/unavailable} promises that a write had no effect, but the next leader continues with the build. */
+    /**
+     * {@code cluster/unavailable} promises that a write had no effect, but the next leader continues with the build.
+     */
     private static Throwable afterDefinition(Throwable failure) {
         return failure instanceof IbidException e && e.code() == ErrorCode.CLUSTER_UNAVAILABLE
                 ? new IbidException(

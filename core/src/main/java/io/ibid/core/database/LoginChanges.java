@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Applies this peer's logins and logouts to its store, one after another, by the steps of {@link LoginDecision}. While the store still shows
- * the former user's work, no session is admitted, since it would send that work under the new user's rights.
+ * Applies this peer's logins and logouts to its store, one after another, by the steps of {@link LoginDecision}. While
+ * the store still shows the former user's work, no session is admitted, since it would send that work under the new
+ * user's rights.
  *
- * <p>A login takes effect when the store shows nothing that it may not see. If the storage rejects a step before that, the caller gets the
- * failure, and the login takes effect with a later retry. Loop only.
+ * <p>A login takes effect when the store shows nothing that it may not see. If the storage rejects a step before that,
+ * the caller gets the failure, and the login takes effect with a later retry. Loop only.
  */
 final class LoginChanges {
     private static final Logger log = Logs.of(LoginChanges.class);
@@ -63,8 +64,8 @@ final class LoginChanges {
     private record Rights(@Nullable String userId, Permissions permissions) {}
 
     /**
-     * @param lastCommitMax bounds the former user's commits once the storage has failed. When it recovers, the next user may write before the
-     *     retry
+     * @param lastCommitMax bounds the former user's commits once the storage has failed. When it recovers, the next
+     *     user may write before the retry
      */
     private record Queued(Rights rights, long lastCommitMax) {}
 
@@ -194,7 +195,10 @@ final class LoginChanges {
         };
     }
 
-    /** A later login sweeps by its own rules. Sessions already follow those, and would bring back whatever an earlier sweep evicts. */
+    /**
+     * A later login sweeps by its own rules. Sessions already follow those, and would bring back whatever an earlier
+     * sweep evicts.
+     */
     private boolean isSuperseded(Rights rights) {
         return newest != null && newest.userId() != null && !newest.equals(rights);
     }

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deliberately faulty publisher, which only the simulator switches on: observers (OBSEARLY) or sessions (EARLYSEND) see each commit before
- * its fsync. It lives in the core because no wrapper around the environment sees a commit before it is published.
+ * A deliberately faulty publisher, which only the simulator switches on: observers (OBSEARLY) or sessions (EARLYSEND)
+ * see each commit before its fsync. It lives in the core because no wrapper around the environment sees a commit before
+ * it is published.
  */
 final class PrematurePublisher extends CommitPublisher {
     private final Consumer<Commit> earlyObservers;

@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Keeps a failed read of the store from stopping the database. Such a failure may abort any task of the loop, and breaks no invariant of the
- * stored data. The task may have left a session or a transfer without its next step, so all sessions end, and the periodic work starts again
- * after a pause. Loop only.
+ * Keeps a failed read of the store from stopping the database. Such a failure may abort any task of the loop, and
+ * breaks no invariant of the stored data. The task may have left a session or a transfer without its next step, so all
+ * sessions end, and the periodic work starts again after a pause. Loop only.
  */
 public final class ReadFailures {
     private static final long RETRY_MS = 2_000;
@@ -39,7 +39,10 @@ public final class ReadFailures {
         }
     }
 
-    /** Handles what a task of the loop has thrown. Returns false if that is no failed read, or a session cannot end; the host must then stop the database. */
+    /**
+     * Handles what a task of the loop has thrown. Returns false if that is no failed read, or a session cannot end; the
+     * host must then stop the database.
+     */
     public boolean recoverFrom(Throwable thrown) {
         if (!(thrown instanceof IbidException failure)
                 || (failure.code() != ErrorCode.STORE_BACKEND && failure.code() != ErrorCode.STORE_CORRUPT)) {

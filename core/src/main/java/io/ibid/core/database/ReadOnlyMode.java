@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Whether a database rejects writes, and why. A failure of the disk is temporary, and ends when the storage accepts a write again. Any other
- * cause, such as damaged data or a broken invariant, lasts until the database is opened again. Thread-safe.
+ * Whether a database rejects writes, and why. A failure of the disk is temporary, and ends when the storage accepts a
+ * write again. Any other cause, such as damaged data or a broken invariant, lasts until the database is opened again.
+ * Thread-safe.
  */
 final class ReadOnlyMode {
     private static final Logger LOG = Logs.of(WritePath.class);
@@ -98,7 +99,10 @@ final class ReadOnlyMode {
                 current);
     }
 
-    /** Whether a failure only means that this server has stopped leading a replicated database, which its replica reports. */
+    /**
+     * Whether a failure only means that this server has stopped leading a replicated database, which its replica
+     * reports.
+     */
     private static boolean endsTerm(Throwable failure) {
         return failure instanceof IbidException e
                 && (e.code() == ErrorCode.CLUSTER_UNAVAILABLE || e.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN);

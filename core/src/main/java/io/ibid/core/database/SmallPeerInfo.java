@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells servers about this device: while there is a link to one, its document in {@code __small_peer_info} is kept up to date, and goes to
- * servers only. Written when something of it was changed, and every {@code small_peer_info_publish_interval_secs}. What a caller writes into
- * it there comes back: so the device is asked for its logs. Loop only, but for making the document.
+ * Tells servers about this device: while there is a link to one, its document in {@code __small_peer_info} is kept up
+ * to date, and goes to servers only. Written when something of it was changed, and every
+ * {@code small_peer_info_publish_interval_secs}. What a caller writes into it there comes back: so the device is asked
+ * for its logs. Loop only, but for making the document.
  */
 public final class SmallPeerInfo {
     private static final Logger log = Logs.of(SmallPeerInfo.class);

@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs use a few hundred statements with
- * parameters, and one that builds a new text for every call gains nothing from a better rule.
+ * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs
+ * use a few hundred statements with parameters, and one that builds a new text for every call gains nothing from a
+ * better rule.
  */
 public final class StatementCache {
     private record Key(String text, StatementOptions options) {

@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * Logs transactions that stay open for long and writers that wait for long, and rolls back a lock holder that has become idle. A read-write
- * transaction blocks all writers, and a read-only one keeps old data on the disk. Uses at most one timer, and none while no transaction is
- * open, so that short transactions cost nothing. Loop only, unless a method says otherwise.
+ * Logs transactions that stay open for long and writers that wait for long, and rolls back a lock holder that has
+ * become idle. A read-write transaction blocks all writers, and a read-only one keeps old data on the disk. Uses at
+ * most one timer, and none while no transaction is open, so that short transactions cost nothing. Loop only, unless a
+ * method says otherwise.
  */
 public final class TransactionWatch {
     private static final Logger LOG = Logs.of(TransactionWatch.class);

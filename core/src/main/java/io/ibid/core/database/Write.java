@@ -13,16 +13,20 @@ public interface Write {
     Decision decision();
 
     /**
-     * Whether an earlier lock holder may run the decision together with its own ({@link WritePath#serve}). Such a decision must be short
-     * and must not depend on its thread.
+     * Whether an earlier lock holder may run the decision together with its own ({@link WritePath#serve}). Such a
+     * decision must be short and must not depend on its thread.
      */
     boolean isShared();
 
-    /** This write holds the lock, and its decision has not run: its owner must call {@link WritePath#serve}. Any thread; must not block. */
+    /**
+     * This write holds the lock, and its decision has not run: its owner must call {@link WritePath#serve}. Any thread;
+     * must not block.
+     */
     void granted();
 
     /**
-     * Loop. Revokes the lock if its owner has been idle for {@code idleMs}. Returns true if so; the caller must then release the lock.
+     * Loop. Revokes the lock if its owner has been idle for {@code idleMs}. Returns true if so; the caller must then
+     * release the lock.
      */
     default boolean expire(long idleMs) {
         return false;

@@ -8,16 +8,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write lock, granted first come, first served. The holder decides, applies and writes on whatever thread it runs, and then releases the
- * lock without waiting for the disk.
+ * The write lock, granted first come, first served. The holder decides, applies and writes on whatever thread it runs,
+ * and then releases the lock without waiting for the disk.
  *
- * <p>Handing the lock to a sleeping thread costs more than most writes. So the holder may also run the {@linkplain Write#isShared shared}
- * writes queued right behind it, in their order (Hendler, Incze, Shavit and Tzafrir, "Flat combining", 2010). Their number and time are
- * bounded, because the holder's own caller is waiting too.
+ * <p>Handing the lock to a sleeping thread costs more than most writes. So the holder may also run the
+ * {@linkplain Write#isShared shared} writes queued right behind it, in their order (Hendler, Incze, Shavit and Tzafrir,
+ * "Flat combining", 2010). Their number and time are bounded, because the holder's own caller is waiting too.
  *
- * <p>No method blocks. A write enters the queue before it is counted, and the thread that raises the count from 0 grants the lock to the head
- * of the queue. So a count above 0 means that the queue is not empty. A combined write is subtracted from the count when its holder releases
- * the lock. That may happen before the write was counted, and the count is below 0 for that moment.
+ * <p>No method blocks. A write enters the queue before it is counted, and the thread that raises the count from 0
+ * grants the lock to the head of the queue. So a count above 0 means that the queue is not empty. A combined write is
+ * subtracted from the count when its holder releases the lock. That may happen before the write was counted, and the
+ * count is below 0 for that moment.
  */
 final class WriteLock {
 
@@ -64,7 +65,10 @@ final class WriteLock {
         this.clock = clock;
     }
 
-    /** Any thread. Calls {@link Write#granted}, now or later, on this thread or on another one, unless an earlier holder combines the write with its own. */
+    /**
+     * Any thread. Calls {@link Write#granted}, now or later, on this thread or on another one, unless an earlier holder
+     * combines the write with its own.
+     */
     void request(Write write) {
         waiting.add(new Claim(write, clock.monotonicMs()));
         if (counted.getAndIncrement() == 0) {
@@ -72,7 +76,10 @@ final class WriteLock {
         }
     }
 
-    /** Lock holder. Removes the next write for the holder to perform; null when there is none, or it must acquire the lock itself. */
+    /**
+     * Lock holder. Removes the next write for the holder to perform; null when there is none, or it must acquire the
+     * lock itself.
+     */
     @Nullable
     Write take() {
         Claim next = waiting.peek();

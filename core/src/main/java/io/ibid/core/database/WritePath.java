@@ -25,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes each write from its decision to its durable outcome. A write queues for the {@link WriteLock}. The holder decides and writes the change
- * on its own thread, and releases the lock without waiting for the disk. The loop then passes the change to the {@link CommitPipeline}, which
- * fsyncs and publishes it. Each method names its thread: the loop, the lock holder or any thread.
+ * Takes each write from its decision to its durable outcome. A write queues for the {@link WriteLock}. The holder
+ * decides and writes the change on its own thread, and releases the lock without waiting for the disk. The loop then
+ * passes the change to the {@link CommitPipeline}, which fsyncs and publishes it. Each method names its thread: the
+ * loop, the lock holder or any thread.
  *
- * <p>After a failed write or fsync the database stays readable at the published snapshot, and rejects writes with {@code store/backend}
- * ({@link ReadOnlyMode}). Each lock holder then first tries whether the storage has recovered, and an empty write does so every second.
+ * <p>After a failed write or fsync the database stays readable at the published snapshot, and rejects writes with
+ * {@code store/backend} ({@link ReadOnlyMode}). Each lock holder then first tries whether the storage has recovered,
+ * and an empty write does so every second.
  */
 public final class WritePath implements Writer {
     private static final Logger LOG = Logs.of(WritePath.class);
@@ -47,7 +49,8 @@ public final class WritePath implements Writer {
          * Lock holder. Called after each write.
          *
          * @param settle must run on the loop, in the order of these calls and before the writes of the next holder
-         * @param isOnly whether this is the holder's only write, so that nobody but its owner is about to wait for the fsync
+         * @param isOnly whether this is the holder's only write, so that nobody but its owner is about to wait for the
+         *     fsync
          */
         void performed(Runnable settle, boolean isOnly);
     }
@@ -125,7 +128,10 @@ public final class WritePath implements Writer {
         request(new BackgroundWrite(this, decision, false, done));
     }
 
-    /** Any thread. As {@link #submit}, for a short decision that an earlier lock holder may run; see {@link Write#isShared}. */
+    /**
+     * Any thread. As {@link #submit}, for a short decision that an earlier lock holder may run; see
+     * {@link Write#isShared}.
+     */
     @Override
     public void submitShared(Decision decision, Consumer<Decided> done) {
         request(new BackgroundWrite(this, decision, true, done));
@@ -136,14 +142,17 @@ public final class WritePath implements Writer {
         contentWriter.submit(decision, done);
     }
 
-    /** Loop. Passes the writes of contents to a host that runs its transactions on the loop, and so can call {@link #overtake}. */
+    /**
+     * Loop. Passes the writes of contents to a host that runs its transactions on the loop, and so can call
+     * {@link #overtake}.
+     */
     public void routeContentsTo(Writer writer) {
         contentWriter = writer;
     }
 
     /**
-     * Lock holder, on the loop. Performs a write without a commit ahead of the holder's open transaction. That moves the head, so the holder
-     * must have acquired the state that its transaction reads.
+     * Lock holder, on the loop. Performs a write without a commit ahead of the holder's open transaction. That moves
+     * the head, so the holder must have acquired the state that its transaction reads.
      */
     public void overtake(Decision decision, Consumer<Decided> done) {
         Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, false, done)));
@@ -153,13 +162,18 @@ public final class WritePath implements Writer {
         settle(outcome, done);
     }
 
-    /** Any thread. Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision. */
+    /**
+     * Any thread. Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision.
+     */
     public void request(Write write) {
         lock.request(write);
         watch.onLockRequested();
     }
 
-    /** Lock holder. Performs the granted write, and then the shared writes queued right behind it. The caller must then {@link #release}. */
+    /**
+     * Lock holder. Performs the granted write, and then the shared writes queued right behind it. The caller must then
+     * {@link #release}.
+     */
     public void serve(Write granted, Handoff handoff) {
         Write next = granted;
         while (next != null) {
@@ -182,7 +196,9 @@ public final class WritePath implements Writer {
         lock.release();
     }
 
-    /** Lock holder. On success the pipeline gets the newest state, and so publishes the unconfirmed commits before it. */
+    /**
+     * Lock holder. On success the pipeline gets the newest state, and so publishes the unconfirmed commits before it.
+     */
     private void tryToRecover(Handoff handoff) {
         Outcome outcome;
         try {
@@ -331,7 +347,9 @@ public final class WritePath implements Writer {
         readOnly.enter(couldEnd ? new IllegalStateException(cause.getMessage(), cause) : cause);
     }
 
-    /** Loop. Runs a task on the loop as holder of the write lock, once every earlier write is published or has failed. */
+    /**
+     * Loop. Runs a task on the loop as holder of the write lock, once every earlier write is published or has failed.
+     */
     void runAlone(String who, Runnable task) {
         request(new ExclusiveWrite(this, who, task));
     }
@@ -345,7 +363,10 @@ public final class WritePath implements Writer {
         recoveryListeners.forEach(Runnable::run);
     }
 
-    /** Any thread but the loop's. Makes the database read-only if its files are gone, which otherwise only the next write would notice. */
+    /**
+     * Any thread but the loop's. Makes the database read-only if its files are gone, which otherwise only the next
+     * write would notice.
+     */
     public void verifyFiles() {
         try {
             if (!isStopped) {
@@ -358,7 +379,10 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** Any thread. The last commit that is decided, even if it is not durable or only a recovery will finish it; 0 before the first write. */
+    /**
+     * Any thread. The last commit that is decided, even if it is not durable or only a recovery will finish it; 0
+     * before the first write.
+     */
     long lastCommit() {
         return lastCommit;
     }
@@ -373,7 +397,10 @@ public final class WritePath implements Writer {
         return readOnly.cause() != null;
     }
 
-    /** Calls the listener on the loop whenever the storage has recovered, so that work which a failure has ended can continue. */
+    /**
+     * Calls the listener on the loop whenever the storage has recovered, so that work which a failure has ended can
+     * continue.
+     */
     public void whenRecovered(Runnable listener) {
         recoveryListeners.add(listener);
     }
@@ -418,7 +445,10 @@ public final class WritePath implements Writer {
         return watch;
     }
 
-    /** Any thread. Cancels the write in flight and all later ones. The store may be closed once {@link #isWriting} is false. */
+    /**
+     * Any thread. Cancels the write in flight and all later ones. The store may be closed once {@link #isWriting} is
+     * false.
+     */
     public void stop() {
         isStopped = true;
         store.cancelWrites();

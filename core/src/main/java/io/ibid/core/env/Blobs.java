@@ -4,11 +4,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of attachment content, by name. Bytes never pass the loop: these calls block and are made from {@link Offload} or by an
- * application's own thread; all but those of one {@link Writing} from any thread. Failures are {@code store/backend}, naming the file.
+ * Files of attachment content, by name. Bytes never pass the loop: these calls block and are made from {@link Offload}
+ * or by an application's own thread; all but those of one {@link Writing} from any thread. Failures are
+ * {@code store/backend}, naming the file.
  *
- * <p>In a cluster, finishing a file and reading one that is not {@linkplain #isLocal local} wait for the object store. These calls belong on
- * {@link Env#transfers}, and fail with {@code cluster/unavailable} during an outage.
+ * <p>In a cluster, finishing a file and reading one that is not {@linkplain #isLocal local} wait for the object store.
+ * These calls belong on {@link Env#transfers}, and fail with {@code cluster/unavailable} during an outage.
  */
 public interface Blobs {
 
@@ -41,8 +42,8 @@ public interface Blobs {
     void delete(String name);
 
     /**
-     * The file that is being put together under this name, created when there is none. What was synced outlives the process. Fails with
-     * {@code validation/invalid} if no files can be kept here at all.
+     * The file that is being put together under this name, created when there is none. What was synced outlives the
+     * process. Fails with {@code validation/invalid} if no files can be kept here at all.
      */
     Partial partial(String name);
 
@@ -63,7 +64,10 @@ public interface Blobs {
 
     /** A file that is read. Any thread. */
     interface Reading extends AutoCloseable {
-        /** Reads up to {@code length} bytes from {@code position} into the array; how many, fewer at the end of the file. */
+        /**
+         * Reads up to {@code length} bytes from {@code position} into the array; how many, fewer at the end of the
+         * file.
+         */
         int read(long position, byte[] into, int at, int length);
 
         @Override

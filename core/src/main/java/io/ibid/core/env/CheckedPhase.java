@@ -2,13 +2,19 @@ package io.ibid.core.env;
 
 import org.slf4j.Logger;
 
-/** A phase of a state machine that knows which phases may follow it. Its owner writes {@code phase = phase.transitionTo(NEXT, this)}. */
+/**
+ * A phase of a state machine that knows which phases may follow it. Its owner writes
+ * {@code phase = phase.transitionTo(NEXT, this)}.
+ */
 public interface CheckedPhase<P extends CheckedPhase<P>> {
     Logger LOG = Logs.of(CheckedPhase.class);
 
     boolean canBecome(P next);
 
-    /** Whether the machine moves with every change that syncs. Such moves are logged at TRACE, because DEBUG goes to the log files. */
+    /**
+     * Whether the machine moves with every change that syncs. Such moves are logged at TRACE, because DEBUG goes to the
+     * log files.
+     */
     default boolean isOnHotPath() {
         return false;
     }

@@ -1,6 +1,9 @@
 package io.ibid.core.env;
 
-/** Time as the core sees it. Durations, timeouts and retention use {@link #monotonicMs}; only the hybrid clock reads {@link #wallMs}. */
+/**
+ * Time as the core sees it. Durations, timeouts and retention use {@link #monotonicMs}; only the hybrid clock reads
+ * {@link #wallMs}.
+ */
 public interface Clock {
 
     /** Milliseconds since 1970 by the device's clock, which may jump. */

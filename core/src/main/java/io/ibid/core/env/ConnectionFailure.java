@@ -41,9 +41,15 @@ public record ConnectionFailure(Kind kind, String text) {
         AT_CAPACITY,
         /** An application has denied the connection. */
         DENIED,
-        /** The remote peer closed the connection during the handshake and gave no reason, as it does when its application denies it. */
+        /**
+         * The remote peer closed the connection during the handshake and gave no reason, as it does when its
+         * application denies it.
+         */
         CLOSED,
-        /** The TLS handshake was cut off or took too long, as when a device sleeps or is busy. That says nothing about keys or logins. */
+        /**
+         * The TLS handshake was cut off or took too long, as when a device sleeps or is busy. That says nothing about
+         * keys or logins.
+         */
         ABANDONED,
         OTHER
     }

@@ -1,14 +1,14 @@
 package io.ibid.core.env;
 
 /**
- * One established, ordered, reliable stream of frames to one remote peer. A frame is what the transport length-prefixes: channel byte,
- * version and flags, messages. Loop only.
+ * One established, ordered, reliable stream of frames to one remote peer. A frame is what the transport
+ * length-prefixes: channel byte, version and flags, messages. Loop only.
  */
 public interface Link {
 
     /**
-     * Queues one frame. Never blocks: the sender bounds what it queues by {@link #queuedBytes}. The transport may compress the
-     * messages of a frame when {@code compressible} is set.
+     * Queues one frame. Never blocks: the sender bounds what it queues by {@link #queuedBytes}. The transport may
+     * compress the messages of a frame when {@code compressible} is set.
      */
     void send(byte[] frame, boolean compressible);
 
@@ -18,7 +18,10 @@ public interface Link {
     /** Flushes what is queued, then closes. Idempotent; the handler gets {@code closed} once. */
     void close(String reason);
 
-    /** Stops reading from the network until {@link #resumeReading} or {@link #close}. Frames that were read already still arrive. */
+    /**
+     * Stops reading from the network until {@link #resumeReading} or {@link #close}. Frames that were read already
+     * still arrive.
+     */
     default void pauseReading() {}
 
     default void resumeReading() {}
@@ -45,7 +48,8 @@ public interface Link {
     default void credentialRefused() {}
 
     /**
-     * Verifies that the remote peer is who its HELLO says, and decides what it may do. The core takes the server role from the result alone.
+     * Verifies that the remote peer is who its HELLO says, and decides what it may do. The core takes the server role
+     * from the result alone.
      *
      * @param peerKey the compressed public point in its HELLO
      * @param claimsServer whether its HELLO says that it is a server
@@ -74,7 +78,9 @@ public interface Link {
         /** Everything queued so far has left; more may be sent. */
         void drained();
 
-        /** Any thread. If this returns false when the queue has become empty, the link may leave out {@link #drained}. */
+        /**
+         * Any thread. If this returns false when the queue has become empty, the link may leave out {@link #drained}.
+         */
         default boolean awaitsDrain() {
             return true;
         }

@@ -1,13 +1,16 @@
 package io.ibid.core.env;
 
 /**
- * How a session uses a kind of link. The constants are in order of preference: two peers keep only their best link. No profile names a
- * speed, because pacing measures it.
+ * How a session uses a kind of link. The constants are in order of preference: two peers keep only their best link. No
+ * profile names a speed, because pacing measures it.
  */
 public enum LinkProfile {
     /** TCP, with or without TLS. */
     LAN(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, 100),
-    /** A WebSocket, which often leads through proxies or the internet. A proxy's TLS records hide the progress of a large frame. */
+    /**
+     * A WebSocket, which often leads through proxies or the internet. A proxy's TLS records hide the progress of a
+     * large frame.
+     */
     WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE, 4 << 10, 0, 100),
     /** A radio or a serial line of some 20 kB/s, which may stall for seconds. */
     BLUETOOTH_LE(1_440, 64 << 10, 16 << 10, 100, 250);

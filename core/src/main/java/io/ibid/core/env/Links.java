@@ -1,11 +1,13 @@
 package io.ibid.core.env;
 
-/** The network as the core sees it: it asks for a connection and is told of links; it never touches a socket. Loop only. */
+/**
+ * The network as the core sees it: it asks for a connection and is told of links; it never touches a socket. Loop only.
+ */
 public interface Links {
 
     /**
-     * Begins to dial {@code address} ({@code host:port} or a ws/wss URL). The outcome is one call of the dialler: {@code connected}
-     * or {@code failed}, on the loop.
+     * Begins to dial {@code address} ({@code host:port} or a ws/wss URL). The outcome is one call of the dialler:
+     * {@code connected} or {@code failed}, on the loop.
      */
     void dial(String address, Dialler dialler);
 

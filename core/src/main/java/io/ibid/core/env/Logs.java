@@ -10,8 +10,9 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * The loggers of this library. What they are told goes to SLF4J, or to whatever the process has installed in its place: an embedded
- * database keeps a log of its own and asks SLF4J for nothing when the application has no provider. Any thread.
+ * The loggers of this library. What they are told goes to SLF4J, or to whatever the process has installed in its place:
+ * an embedded database keeps a log of its own and asks SLF4J for nothing when the application has no provider. Any
+ * thread.
  */
 public final class Logs {
     private static volatile @Nullable Sink installed;

@@ -7,8 +7,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names a device: its compressed P-256 public point. In text "pk" and the point in base64url without padding. Ordered as unsigned
- * bytes, which decides between two links of one pair of peers. Immutable.
+ * Names a device: its compressed P-256 public point. In text "pk" and the point in base64url without padding. Ordered
+ * as unsigned bytes, which decides between two links of one pair of peers. Immutable.
  */
 public final class PeerKey implements Comparable<PeerKey> {
     /** Length of {@link #bytes}. */

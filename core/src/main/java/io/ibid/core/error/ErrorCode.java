@@ -41,7 +41,10 @@ public enum ErrorCode {
     TRANSPORT_IDENTITY_REQUIRED("transport/identity-required"),
     TRANSPORT_TLS_REQUIRED("transport/tls-required"),
     AUTHENTICATION_FAILED("authentication/failed-to-authenticate"),
-    /** The database has no working leader. A write that fails with this code has certainly not entered the log, and may be repeated. */
+    /**
+     * The database has no working leader. A write that fails with this code has certainly not entered the log, and may
+     * be repeated.
+     */
     CLUSTER_UNAVAILABLE("cluster/unavailable"),
     /** A write may or may not have entered the log. Repeating it could apply it twice. */
     CLUSTER_OUTCOME_UNKNOWN("cluster/outcome-unknown"),

@@ -32,8 +32,8 @@ public final class NearestName {
     }
 
     /**
-     * The candidate that a mistyped name may well have been: one that it contains or that contains it, or that differs in every
-     * second letter at most; empty when none resembles it.
+     * The candidate that a mistyped name may well have been: one that it contains or that contains it, or that differs
+     * in every second letter at most; empty when none resembles it.
      */
     public static String resembling(String name, Iterable<String> candidates) {
         String wanted = shorten(name);

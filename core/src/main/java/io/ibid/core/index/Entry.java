@@ -71,7 +71,10 @@ public final class Entry {
         return id;
     }
 
-    /** What the keys of all entries begin with that agree with this one up to the first value that was cut off; all of these are. */
+    /**
+     * What the keys of all entries begin with that agree with this one up to the first value that was cut off; all of
+     * these are.
+     */
     public byte[] cutPrefix() {
         return Arrays.copyOf(key, cutAt);
     }

@@ -14,8 +14,8 @@ import java.util.List;
 /**
  * How the entries of one index look (docs/internals/storage.md). Immutable.
  *
- * <p>A key is the table, the number of the index, the bodies of the values, the id. Most values are empty; else they are flags
- * ({@link Entry}) and what tells {@code 1} from {@code 1.0}.
+ * <p>A key is the table, the number of the index, the bodies of the values, the id. Most values are empty; else they
+ * are flags ({@link Entry}) and what tells {@code 1} from {@code 1.0}.
  */
 public final class EntryFormat {
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A span of an index as a range of bytes. Immutable.
  *
- * <p>Entries with a long value have keys that were cut off, so there are two ranges: the stored keys that may belong to the span, and
- * the whole keys (an {@link OrderedTupleWriter#whole} tuple and the id behind it) that do.
+ * <p>Entries with a long value have keys that were cut off, so there are two ranges: the stored keys that may belong to
+ * the span, and the whole keys (an {@link OrderedTupleWriter#whole} tuple and the id behind it) that do.
  */
 public final class SpanRange {
 

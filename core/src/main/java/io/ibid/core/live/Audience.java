@@ -91,7 +91,8 @@ final class Audience {
     }
 
     /**
-     * Shows those for whom a document, read in this way, may have counted before or may count after; some of them twice.
+     * Shows those for whom a document, read in this way, may have counted before or may count after; some of them
+     * twice.
      *
      * @return how many were shown
      */

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shows the changed documents of one commit to the queries that they may concern.
  *
- * <p>A small commit is examined at once, on the loop. The documents of a large one are read off the loop, a slice at a time, and the loop
- * only tests them, a bounded number of tests between two other tasks. When a commit has so many documents that running the queries again
- * is less work than testing them, it is skipped: then all queries over its collections are concerned.
+ * <p>A small commit is examined at once, on the loop. The documents of a large one are read off the loop, a slice at a
+ * time, and the loop only tests them, a bounded number of tests between two other tasks. When a commit has so many
+ * documents that running the queries again is less work than testing them, it is skipped: then all queries over its
+ * collections are concerned.
  *
  * <p>Confinement: loop, but for {@link Slice#read}.
  */

@@ -3,8 +3,8 @@ package io.ibid.core.live;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Whether a listener waits for news. It hears of one thing at a time, and of what happened meanwhile when it is ready again, as one
- * piece of news. Any thread, without locks: that a listener is ready shall not cost the loop anything.
+ * Whether a listener waits for news. It hears of one thing at a time, and of what happened meanwhile when it is ready
+ * again, as one piece of news. Any thread, without locks: that a listener is ready shall not cost the loop anything.
  */
 final class Delivery {
     private enum State {
@@ -35,7 +35,10 @@ final class Delivery {
         state.compareAndSet(State.OVERTAKEN, State.TOLD);
     }
 
-    /** The listener is ready. True: there is something newer, tell it again, now. Has no effect when it is ready already. */
+    /**
+     * The listener is ready. True: there is something newer, tell it again, now. Has no effect when it is ready
+     * already.
+     */
     boolean ready() {
         while (true) {
             if (state.compareAndSet(State.OVERTAKEN, State.TOLD)) {

@@ -13,9 +13,9 @@ import java.util.Map;
 /**
  * Compares each result of a query with the one before it, which it keeps. Confinement: one thread at a time.
  *
- * <p>Rows are told apart by their {@code _id}. A row without one, as a projection or an aggregate may have it, is its whole content: it
- * is inserted and deleted, but never updated. Rows that two results share as objects or as bytes are not decoded, so that a change of one row in
- * a large result costs little more than scanning over it.
+ * <p>Rows are told apart by their {@code _id}. A row without one, as a projection or an aggregate may have it, is its
+ * whole content: it is inserted and deleted, but never updated. Rows that two results share as objects or as bytes are
+ * not decoded, so that a change of one row in a large result costs little more than scanning over it.
  */
 public final class Differ {
     private List<ResultRow> previous = List.of();

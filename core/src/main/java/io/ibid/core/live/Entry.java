@@ -28,7 +28,10 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long by
         return new Entry(id, keys, row, reading.place(id, keys), OVERHEAD_BYTES + LiveReading.memoryBytes(keys, row));
     }
 
-    /** Whether it says the same as another one. A whole document that was written again counts as another, whatever it says. */
+    /**
+     * Whether it says the same as another one. A whole document that was written again counts as another, whatever it
+     * says.
+     */
     boolean saysTheSame(Entry other) {
         return row.document() == null
                 && other.row.document() == null

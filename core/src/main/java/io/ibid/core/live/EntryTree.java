@@ -5,11 +5,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent (immutable, structure-sharing) list of entries in order, in which the place of an entry is found in {@code log n} steps.
+ * A persistent (immutable, structure-sharing) list of entries in order, in which the place of an entry is found in
+ * {@code log n} steps.
  *
- * <p>A change makes a new tree and shares all but the path to it with the old one, so what is given to a listener is one reference that
- * nobody changes any more, however long it is looked at. Weight-balanced after Adams, with the parameters (3, 2) that Hirai and
- * Yamamoto proved sufficient.
+ * <p>A change makes a new tree and shares all but the path to it with the old one, so what is given to a listener is
+ * one reference that nobody changes any more, however long it is looked at. Weight-balanced after Adams, with the
+ * parameters (3, 2) that Hirai and Yamamoto proved sufficient.
  */
 final class EntryTree {
     private static final int BALANCE = 3;
@@ -20,8 +21,8 @@ final class EntryTree {
     /**
      * An entry with those before and behind it.
      *
-     * @param place the entry's, here so that a search mostly need not follow the references to entries, keys, values and strings, which
-     *     lie all over the memory
+     * @param place the entry's, here so that a search mostly need not follow the references to entries, keys, values
+     *     and strings, which lie all over the memory
      */
     record Node(
             Entry entry,

@@ -39,7 +39,8 @@ public final class LiveQueries {
     /**
      * @param published gives the newest published snapshot, acquired
      * @param reading how documents are looked at; asked for each commit and each load
-     * @param systemRefreshMs how often observers of {@code system:} collections are called, changed or not; asked each time
+     * @param systemRefreshMs how often observers of {@code system:} collections are called, changed or not; asked each
+     *     time
      * @param memory what kept results and their loads draw on
      */
     public LiveQueries(
@@ -86,8 +87,8 @@ public final class LiveQueries {
     }
 
     /**
-     * Told of each commit once it is published, in commit order. All queries have examined one commit before they see the next, and tell
-     * their listeners when they have seen all of it.
+     * Told of each commit once it is published, in commit order. All queries have examined one commit before they see
+     * the next, and tell their listeners when they have seen all of it.
      */
     public void onCommit(Commit commit) {
         if (stopped || !concernsAny(commit)) {

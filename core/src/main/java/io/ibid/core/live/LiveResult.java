@@ -22,7 +22,10 @@ public final class LiveResult {
         return commitId;
     }
 
-    /** The rows, in order; the list does not change. A row that no commit has touched is the same object as in earlier results. */
+    /**
+     * The rows, in order; the list does not change. A row that no commit has touched is the same object as in earlier
+     * results.
+     */
     public List<ResultRow> rows() {
         EntryTree.Node tree = version.tree();
         long to = Math.min(end, EntryTree.size(tree));

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * A part of a tree of entries as a list of their rows. A list on a screen shows a few rows of many, so nothing is copied before a reader asks
- * for all of them. Immutable.
+ * A part of a tree of entries as a list of their rows. A list on a screen shows a few rows of many, so nothing is
+ * copied before a reader asks for all of them. Immutable.
  */
 final class LiveRows extends AbstractList<ResultRow> implements RandomAccess {
     private final EntryTree.Node tree;

@@ -10,7 +10,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
 
-/** Loads windows off the loop, a few at a time, so that a thousand new observers leave capacity for other work there. Confinement: loop. */
+/**
+ * Loads windows off the loop, a few at a time, so that a thousand new observers leave capacity for other work there.
+ * Confinement: loop.
+ */
 final class Loads {
     private final Deque<LiveQuery> waiting = new ArrayDeque<>();
     private final LiveQueries queries;

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of a window at one moment: a tree, or an earlier moment and what has changed since.
  *
- * <p>The tree is made by whoever looks at it first, which mostly is the thread that delivers: so the loop, and with it those who write,
- * only note which rows have changed, and of moments at which nobody looks no tree is made at all. What may be noted without a tree is
- * bounded ({@link #isFarBehind}), for a listener may be slow.
+ * <p>The tree is made by whoever looks at it first, which mostly is the thread that delivers: so the loop, and with it
+ * those who write, only note which rows have changed, and of moments at which nobody looks no tree is made at all. What
+ * may be noted without a tree is bounded ({@link #isFarBehind}), for a listener may be slow.
  *
- * <p>Immutable in what it says; any thread. Two threads may make the same tree, which is harmless: the nodes are immutable, and each finds
- * one of the two.
+ * <p>Immutable in what it says; any thread. Two threads may make the same tree, which is harmless: the nodes are
+ * immutable, and each finds one of the two.
  */
 final class TreeVersion {
     private final Comparator<Entry> order;
@@ -23,7 +23,10 @@ final class TreeVersion {
     private final int changesBehind;
     private final long bytesBehind;
     private EntryTree.@Nullable Node tree;
-    /** Null as soon as there is the tree, so that earlier moments are not kept. Written behind the tree, read in front of it. */
+    /**
+     * Null as soon as there is the tree, so that earlier moments are not kept. Written behind the tree, read in front
+     * of it.
+     */
     private volatile @Nullable TreeVersion before;
 
     /** A row that took the place of another one; null: there is none. */

@@ -17,12 +17,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one query as of one commit, kept up to date by single changes: all of them, or with a LIMIT the first ones and some more.
+ * The rows of one query as of one commit, kept up to date by single changes: all of them, or with a LIMIT the first
+ * ones and some more.
  *
- * <p>Of a query with a LIMIT the window holds every row up to {@code bound}; what lies behind it is unknown. So a row that comes in front
- * of the bound is taken in and one behind it is left out, and both are right without a look at the store. Each row that leaves makes the
- * window smaller. The rows beyond the limit are a stock for that; when it is used up, the window is exhausted and has to be loaded again.
- * The stock is as large as the result, so that a query is run at most once in as many changes as it has rows.
+ * <p>Of a query with a LIMIT the window holds every row up to {@code bound}; what lies behind it is unknown. So a row
+ * that comes in front of the bound is taken in and one behind it is left out, and both are right without a look at the
+ * store. Each row that leaves makes the window smaller. The rows beyond the limit are a stock for that; when it is used
+ * up, the window is exhausted and has to be loaded again. The stock is as large as the result, so that a query is run
+ * at most once in as many changes as it has rows.
  *
  * <p>Confinement: one thread at a time; the trees it gives out are free of it.
  */
@@ -179,7 +181,9 @@ final class Window {
         return EntryTree.rank(tree, entry, order);
     }
 
-    /** Whether a move between two places changes what is between offset and end; equal places: a change at that place. */
+    /**
+     * Whether a move between two places changes what is between offset and end; equal places: a change at that place.
+     */
     private boolean isSeen(long rank, long oldRank) {
         return Math.max(rank, oldRank) >= offset && Math.min(rank, oldRank) < end;
     }

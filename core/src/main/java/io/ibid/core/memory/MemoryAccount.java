@@ -2,7 +2,10 @@ package io.ibid.core.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The bytes that one database keeps for one {@link MemoryUse}. Once the database is closed, nothing is counted. Any thread. */
+/**
+ * The bytes that one database keeps for one {@link MemoryUse}. Once the database is closed, nothing is counted. Any
+ * thread.
+ */
 public final class MemoryAccount {
     private static final long CLOSED = Long.MIN_VALUE;
 
@@ -26,7 +29,10 @@ public final class MemoryAccount {
         return true;
     }
 
-    /** Reserves bytes unless all databases together would then keep more than the limit for this use, whatever they keep for others. */
+    /**
+     * Reserves bytes unless all databases together would then keep more than the limit for this use, whatever they keep
+     * for others.
+     */
     public boolean tryReserveUpTo(long bytes, long limitBytes) {
         reserve(bytes);
         if (budget.usedBytes(use) > limitBytes) {
@@ -36,7 +42,10 @@ public final class MemoryAccount {
         return true;
     }
 
-    /** Reserves bytes even beyond the budget: for what must be kept in any case, or is bounded by a setting. Other work then gets less. */
+    /**
+     * Reserves bytes even beyond the budget: for what must be kept in any case, or is bounded by a setting. Other work
+     * then gets less.
+     */
     public void reserve(long bytes) {
         long before;
         do {
@@ -65,8 +74,9 @@ public final class MemoryAccount {
     }
 
     /**
-     * How large a cache may be now: it may grow into what is free, up to half of the share. It may always have an equal part of the
-     * share, so a database that opens late is not starved; the caches of the others shrink when they are next changed.
+     * How large a cache may be now: it may grow into what is free, up to half of the share. It may always have an equal
+     * part of the share, so a database that opens late is not starved; the caches of the others shrink when they are
+     * next changed.
      */
     public long allowanceBytes() {
         long share = shareBytes();
@@ -89,7 +99,10 @@ public final class MemoryAccount {
         return bytes == CLOSED ? 0 : bytes;
     }
 
-    /** The listener runs when any store overdraws the share of all stores, so that an idle one can shrink. It must not block. */
+    /**
+     * The listener runs when any store overdraws the share of all stores, so that an idle one can shrink. It must not
+     * block.
+     */
     public void addOverdraftListener(Runnable listener) {
         budget.overdraftListeners.add(listener);
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The memory that all databases of a process may keep: a share of the heap for each use, and five eighths of it for all uses together.
- * The rest is left to the application, to short-lived copies and to the garbage collector. Any thread.
+ * The memory that all databases of a process may keep: a share of the heap for each use, and five eighths of it for all
+ * uses together. The rest is left to the application, to short-lived copies and to the garbage collector. Any thread.
  */
 public final class MemoryBudget {
     /** A growing store looks for an overdraft once in so many bytes. */
@@ -36,7 +36,10 @@ public final class MemoryBudget {
         return new MemoryAccounts(this);
     }
 
-    /** The account of one store, which releases what it has reserved when it closes. A replica's store is open without a database. */
+    /**
+     * The account of one store, which releases what it has reserved when it closes. A replica's store is open without a
+     * database.
+     */
     public MemoryAccount newStoreAccount() {
         return new MemoryAccount(this, MemoryUse.STORE);
     }

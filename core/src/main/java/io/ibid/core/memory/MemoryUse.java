@@ -23,7 +23,10 @@ public enum MemoryUse {
     /** Results that observers keep up to date. An observer without memory runs its query after each change instead. */
     OBSERVERS(1, 8),
 
-    /** Changes from remote peers that are not committed yet, which spill, and changes that are compared with what a remote peer has staged. */
+    /**
+     * Changes from remote peers that are not committed yet, which spill, and changes that are compared with what a
+     * remote peer has staged.
+     */
     SYNC_STAGING(1, 16),
 
     /** The values of the sync messages that are being handled. Ends the session. */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A link, as the peer at its other end tells of it.
  *
  * @param transport what carries it, see {@link io.ibid.core.env.Link#transport}
- * @param rights of {@code peer}, as the other end has verified them in the handshake; null without a login, or if that end does not say
+ * @param rights of {@code peer}, as the other end has verified them in the handshake; null without a login, or if that
+ *     end does not say
  */
 public record Connection(
         PeerKey peer, String transport, @Nullable Rights rights) {

@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Opens and closes links to discovered peers as the {@link ConnectionRule} proposes. The presence graph lags behind the links by about a
- * second, and all peers react to the same change. So a move is made only once its reason has held for a delay, which differs from peer to
- * peer. A peer without neighbors has nothing to wait for, and dials at once. Nothing is polled.
+ * Opens and closes links to discovered peers as the {@link ConnectionRule} proposes. The presence graph lags behind the
+ * links by about a second, and all peers react to the same change. So a move is made only once its reason has held for
+ * a delay, which differs from peer to peer. A peer without neighbors has nothing to wait for, and dials at once.
+ * Nothing is polled.
  *
  * <p>Loop only, except where a method says otherwise.
  */
@@ -90,7 +91,10 @@ public final class ConnectionChooser {
 
     // ---- inputs
 
-    /** Replaces the candidates of one source. A candidate that is new or has changed starts without backoff; a withdrawn one keeps its link. */
+    /**
+     * Replaces the candidates of one source. A candidate that is new or has changed starts without backoff; a withdrawn
+     * one keeps its link.
+     */
     public void setCandidates(String source, List<Candidate> candidates) {
         Map<Candidate, DiscoveredPeer> before = bySource.getOrDefault(source, new LinkedHashMap<>());
         Map<Candidate, DiscoveredPeer> after = new LinkedHashMap<>();
@@ -145,7 +149,10 @@ public final class ConnectionChooser {
         resetBackoff();
     }
 
-    /** Closes all discovered links, and those of pending dials when they connect. The rule opens new ones while it has candidates. */
+    /**
+     * Closes all discovered links, and those of pending dials when they connect. The rule opens new ones while it has
+     * candidates.
+     */
     public void disconnectAll(String reason) {
         disconnect(transport -> true, reason);
     }
@@ -231,7 +238,10 @@ public final class ConnectionChooser {
         }
     }
 
-    /** Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes dialable. */
+    /**
+     * Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes
+     * dialable.
+     */
     private ConnectionRule consultRule(long nowMs) {
         MeshTopology mesh = topology.get();
         List<Neighbor> neighbors = links.neighbors();
@@ -259,8 +269,8 @@ public final class ConnectionChooser {
     }
 
     /**
-     * Paces the first contact, which has no delay of its own. A dial to a dead address takes seconds, so the next does not wait for its end.
-     * Sources do not wait for each other at all.
+     * Paces the first contact, which has no delay of its own. A dial to a dead address takes seconds, so the next does
+     * not wait for its end. Sources do not wait for each other at all.
      */
     private long nextTurnMs(String source, long nowMs) {
         return dialing.stream()
@@ -279,7 +289,10 @@ public final class ConnectionChooser {
         return false;
     }
 
-    /** When many peers see the same outsider, the one with the smallest hash dials first, and twice as many with each step. */
+    /**
+     * When many peers see the same outsider, the one with the smallest hash dials first, and twice as many with each
+     * step.
+     */
     private long delayMs(Reason reason, Move move, ConnectionRule rule) {
         return switch (reason) {
             case OVER_LIMIT, FORCED, FIRST_CONTACT -> 0;

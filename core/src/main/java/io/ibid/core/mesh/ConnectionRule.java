@@ -16,23 +16,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection rule: which links one peer should open and close, given the mesh as it sees it at one moment. It has no effects; {@link
- * ConnectionChooser} times and makes the moves.
+ * The connection rule: which links one peer should open and close, given the mesh as it sees it at one moment. It has
+ * no effects; {@link ConnectionChooser} times and makes the moves.
  *
  * <h2>Why the mesh becomes connected</h2>
  *
- * A peer dials any discovered peer that it has no path to. Either end may dial, because only one may have discovered the other. A full
- * peer would shut newcomers out, so it closes a link that another path replaces. If it has none, two of its neighbors make one.
+ * A peer dials any discovered peer that it has no path to. Either end may dial, because only one may have discovered
+ * the other. A full peer would shut newcomers out, so it closes a link that another path replaces. If it has none, two
+ * of its neighbors make one.
  *
  * <h2>Why documents arrive</h2>
  *
- * A peer relays a document only if it subscribes to it, and may read and write it. So a peer also dials one with which it has a {@link
- * Flow}, unless a path of such relays joins them.
+ * A peer relays a document only if it subscribes to it, and may read and write it. So a peer also dials one with which
+ * it has a {@link Flow}, unless a path of such relays joins them.
  *
  * <h2>Why the mesh settles</h2>
  *
- * A link is closed only above {@link #TRIM_DEGREE}, and only if it is needed neither for a path nor for a flow. Links that are not needed
- * are opened only between peers below that degree. So no move undoes another.
+ * A link is closed only above {@link #TRIM_DEGREE}, and only if it is needed neither for a path nor for a flow. Links
+ * that are not needed are opened only between peers below that degree. So no move undoes another.
  */
 final class ConnectionRule {
     /** A peer with fewer links looks for a shortcut. */
@@ -58,7 +59,10 @@ final class ConnectionRule {
         BRIDGE,
         /** The candidate's key is unknown, so only a dial can tell whether it is outside the mesh. */
         PROBE,
-        /** A bridge or a probe has failed before. These take turns of their own, so that dead addresses delay no other peer. */
+        /**
+         * A bridge or a probe has failed before. These take turns of their own, so that dead addresses delay no other
+         * peer.
+         */
         RETRY,
         /** The candidate offers a better kind of link to a neighbor. */
         UPGRADE,
@@ -201,8 +205,8 @@ final class ConnectionRule {
     }
 
     /**
-     * Estimates how many bridges between the two meshes have a smaller hash than this one, supposing that each peer of this mesh has
-     * discovered as many peers outside it as this peer has.
+     * Estimates how many bridges between the two meshes have a smaller hash than this one, supposing that each peer of
+     * this mesh has discovered as many peers outside it as this peer has.
      */
     double bridgesBefore(DiscoveredPeer peer) {
         return (double) peer.edgeHash() / Long.MAX_VALUE * meshSize * outside.size();
@@ -239,7 +243,10 @@ final class ConnectionRule {
         return behindFull.isEmpty() ? null : best(optional(option -> behindFull.get(option.node())));
     }
 
-    /** A peer exceeds the target degree only while some peer is farther away than log2 of the mesh's size. That bounds the diameter. */
+    /**
+     * A peer exceeds the target degree only while some peer is farther away than log2 of the mesh's size. That bounds
+     * the diameter.
+     */
     private @Nullable Move shortcut() {
         int log2 = Integer.SIZE - Integer.numberOfLeadingZeros(meshSize - 1);
         boolean isSparse = degree < targetDegree();
@@ -303,7 +310,9 @@ final class ConnectionRule {
         return null;
     }
 
-    /** Without the whole graph, a peer would take the neighbor that it has dropped for an outsider, and dial it again. */
+    /**
+     * Without the whole graph, a peer would take the neighbor that it has dropped for an outsider, and dial it again.
+     */
     private @Nullable Move trim() {
         for (LinkProfile profile : List.of(LinkProfile.BLUETOOTH_LE, LinkProfile.LAN)) {
             if (settings.seesWholeMesh() && count(profile) > trimDegree(profile)) {

@@ -3,7 +3,10 @@ package io.ibid.core.mesh;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 
-/** A server's link to a device: the receiving end of a {@link ServerReport}. The link joins the graph with its first frame. Loop only. */
+/**
+ * A server's link to a device: the receiving end of a {@link ServerReport}. The link joins the graph with its first
+ * frame. Loop only.
+ */
 final class DeviceReport implements SideChannel.Handler {
     private final Presence presence;
     private final ChannelLink link;

@@ -66,7 +66,9 @@ final class DiscoveredPeer {
         edgeHash = edgeHash(self, known);
     }
 
-    /** A pseudo-random number from 0 that both ends of a link compute alike. It breaks ties without favoring any peer. */
+    /**
+     * A pseudo-random number from 0 that both ends of a link compute alike. It breaks ties without favoring any peer.
+     */
     static long edgeHash(PeerKey a, PeerKey b) {
         return mix(mix(a) + mix(b), 0);
     }
@@ -116,8 +118,8 @@ final class DiscoveredPeer {
     }
 
     /**
-     * Backs off exponentially, with jitter. A link that a peer closes soon counts as a failure, so that two peers that disagree cannot flap.
-     * A link that worked until it broke starts the backoff over.
+     * Backs off exponentially, with jitter. A link that a peer closes soon counts as a failure, so that two peers that
+     * disagree cannot flap. A link that worked until it broke starts the backoff over.
      */
     void onEnded(MeshLinks.Outcome outcome, long nowMs, Randomness randomness) {
         boolean hasLasted =
@@ -205,7 +207,10 @@ final class DiscoveredPeer {
         return status;
     }
 
-    /** @param place where the mesh has the peer: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no capacity for it */
+    /**
+     * @param place where the mesh has the peer: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no
+     *     capacity for it
+     */
     void publishStatus(State place) {
         State state = self.equals(key) ? State.SELF : place == State.PENDING ? stateOfFailure() : place;
         ConnectionFailure failure = state == State.CONNECTED ? null : lastFailure;

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Documents that should travel between two peers: those of one collection that a topic of each selects, and that their rights allow.
+ * Documents that should travel between two peers: those of one collection that a topic of each selects, and that their
+ * rights allow.
  *
  * @param isFromServer whether they are entries that a server has signed, which both peers read
  */
@@ -17,8 +18,8 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
         /** They may or may not have documents for each other. */
         POSSIBLE,
         /**
-         * Their rights overlap, but such peers do not relay for each other: their filters differ, or the receiver may only read. So one peer
-         * can have more of these flows than links.
+         * Their rights overlap, but such peers do not relay for each other: their filters differ, or the receiver may
+         * only read. So one peer can have more of these flows than links.
          */
         PAIRWISE,
         CERTAIN
@@ -103,7 +104,9 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
         return new Flow(one, other, someIds, fromServer);
     }
 
-    /** The flow as far as relays with the first topic carry it. The searches for all remote topics can share this one. */
+    /**
+     * The flow as far as relays with the first topic carry it. The searches for all remote topics can share this one.
+     */
     Flow withoutOtherTopic() {
         return new Flow(one, one, ids, isFromServer);
     }

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links that the presence graph has lost in the last seconds, and the peers that it has gained. Links close whenever a login is
- * renewed, so a diagnosis needs this to tell a missing path from one that is coming back. Immutable.
+ * The links that the presence graph has lost in the last seconds, and the peers that it has gained. Links close
+ * whenever a login is renewed, so a diagnosis needs this to tell a missing path from one that is coming back.
+ * Immutable.
  */
 public final class GraphHistory {
 
@@ -96,7 +97,10 @@ public final class GraphHistory {
         return links;
     }
 
-    /** Whether the peer has joined the mesh so lately that it may still be choosing its links. One that returns is not new. */
+    /**
+     * Whether the peer has joined the mesh so lately that it may still be choosing its links. One that returns is not
+     * new.
+     */
     public boolean isNew(PeerKey peer) {
         return arrivals.containsKey(peer);
     }

@@ -9,11 +9,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** A device whose advertisement a radio has heard, from then until it is out of range. Loop only, except for {@link #sighting}. */
+/**
+ * A device whose advertisement a radio has heard, from then until it is out of range. Loop only, except for
+ * {@link #sighting}.
+ */
 final class HeardDevice {
     private static final int PREFIX_MASK = 0xff_ffff;
 
-    /** A prefix is the second to fifth character of the key in base64, so it ends two bits before the fourth byte does. */
+    /**
+     * A prefix is the second to fifth character of the key in base64, so it ends two bits before the fourth byte does.
+     */
     private static final int PREFIX_SHIFT = 2;
 
     private static final int PREFIX_TEXT_LENGTH = "pkA".length() + 4;

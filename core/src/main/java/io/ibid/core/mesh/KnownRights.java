@@ -9,14 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What presence tells about the rights of one peer. A peer announces its own rights, and also those that it has verified in the
- * certificates of its neighbors. So one honest neighbor exposes a peer that claims too much, and reveals the rights of a peer whose
- * version announces none. A peer that lies about its neighbors can only make the mesh bypass them. Immutable.
+ * What presence tells about the rights of one peer. A peer announces its own rights, and also those that it has
+ * verified in the certificates of its neighbors. So one honest neighbor exposes a peer that claims too much, and
+ * reveals the rights of a peer whose version announces none. A peer that lies about its neighbors can only make the
+ * mesh bypass them. Immutable.
  *
  * @param rights null if the peer has a login and nobody has said what it allows
  * @param isConfirmed whether a neighbor has verified these rights
  * @param isDisputed whether a neighbor has verified other rights
- * @param isAnnounced whether the peer announces rights itself, as those do that pass on entries which a server has signed
+ * @param isAnnounced whether the peer announces rights itself, as those do that pass on entries which a server has
+ *     signed
  */
 public record KnownRights(@Nullable Rights rights, boolean isConfirmed, boolean isDisputed, boolean isAnnounced) {
 
@@ -63,7 +65,10 @@ public record KnownRights(@Nullable Rights rights, boolean isConfirmed, boolean 
                 : new KnownRights(rights, isConfirmed, true, isAnnounced);
     }
 
-    /** The rights by which the peer deserves links. Null if they are unknown, or if all neighbors that speak of them contradict the peer. */
+    /**
+     * The rights by which the peer deserves links. Null if they are unknown, or if all neighbors that speak of them
+     * contradict the peer.
+     */
     @Nullable
     Rights credible() {
         return isDisputed && !isConfirmed ? null : rights;

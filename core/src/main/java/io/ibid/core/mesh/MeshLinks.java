@@ -29,7 +29,9 @@ public interface MeshLinks {
     /** Closes the discovered link to this peer, and tells the peer that the mesh has no use for it. */
     void drop(PeerKey peer, String reason);
 
-    /** Closes the discovered links of these transports. Unlike {@link #drop}, this does not tell the peers to stay away. */
+    /**
+     * Closes the discovered links of these transports. Unlike {@link #drop}, this does not tell the peers to stay away.
+     */
     void disconnect(Predicate<String> transports, String reason);
 
     /** Follows one attempt to connect. */

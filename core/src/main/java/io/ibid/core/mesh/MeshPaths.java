@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The paths from this peer to the others, and the documents that they can carry. The first hop comes from the peer's own links, which are
- * more recent than the presence graph. Caches its searches, so it serves one decision. Loop only.
+ * The paths from this peer to the others, and the documents that they can carry. The first hop comes from the peer's
+ * own links, which are more recent than the presence graph. Caches its searches, so it serves one decision. Loop only.
  */
 final class MeshPaths {
     private final MeshTopology topology;
@@ -93,7 +93,10 @@ final class MeshPaths {
         return false;
     }
 
-    /** A manager who writes the menu must not spend all links on tills that read it. Both ends of a link come to the same answer. */
+    /**
+     * A manager who writes the menu must not spend all links on tills that read it. Both ends of a link come to the
+     * same answer.
+     */
     private boolean mayAddPairwiseLink(int node, int collection) {
         return pairwiseLinks(own, first, collection) < pairwiseLinksMax
                 && pairwiseLinks(topology.end(node), topology.neighbors(node), collection) < pairwiseLinksMax;

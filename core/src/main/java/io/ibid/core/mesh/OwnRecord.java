@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * This peer's own presence record: signs a new version after a change, at most once a second. A peer without links signs nothing, since
- * nobody would get it. If it returns to the same neighbours, its last record is true again, and they need no new one. Loop only.
+ * This peer's own presence record: signs a new version after a change, at most once a second. A peer without links
+ * signs nothing, since nobody would get it. If it returns to the same neighbours, its last record is true again, and
+ * they need no new one. Loop only.
  */
 final class OwnRecord {
     private static final Logger log = Logs.of(OwnRecord.class);
@@ -29,7 +30,10 @@ final class OwnRecord {
         VALID,
         /** This peer has no links, and the record has not followed the changes since. */
         SUSPENDED,
-        /** The record is from before a time without links, and no longer true. It is withheld until its successor is signed. */
+        /**
+         * The record is from before a time without links, and no longer true. It is withheld until its successor is
+         * signed.
+         */
         OUTDATED
     }
 
@@ -79,7 +83,10 @@ final class OwnRecord {
                 signed == null ? new Version(epoch, -1) : signed.record().version());
     }
 
-    /** Begins an epoch after that of a newer record, which an earlier run of this peer wrote with a clock that was ahead. */
+    /**
+     * Begins an epoch after that of a newer record, which an earlier run of this peer wrote with a clock that was
+     * ahead.
+     */
     void supersede(Version newer) {
         if (newer.epoch() < Long.MAX_VALUE) {
             epoch = newer.epoch() + 1;
@@ -87,7 +94,10 @@ final class OwnRecord {
         }
     }
 
-    /** Drops the present record and one that is being signed, so that neither is sent any more. The next one begins a new epoch. */
+    /**
+     * Drops the present record and one that is being signed, so that neither is sent any more. The next one begins a
+     * new epoch.
+     */
     void withdraw() {
         supersede(new Version(epoch, 0));
     }

@@ -5,10 +5,12 @@ import io.ibid.core.auth.Rights;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a presence record that version 0.1 lacks. A peer that announces it also relays circuits, and reports its mesh to its server.
+ * The part of a presence record that version 0.1 lacks. A peer that announces it also relays circuits, and reports its
+ * mesh to its server.
  *
  * @param identity who has logged in on the peer; null without a login
- * @param isHiddenFromServers whether the peer's application has turned small peer info off, so that no server is sent its record
+ * @param isHiddenFromServers whether the peer's application has turned small peer info off, so that no server is sent
+ *     its record
  * @param rights what the peer says that its login allows; null without a login, and from version 0.2
  */
 public record PeerDetails(

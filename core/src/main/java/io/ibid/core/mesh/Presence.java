@@ -26,14 +26,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends exchange the records that the
- * other lacks. From then on each relays a new record to all neighbours but the one that sent it, as soon as the record's owner is reachable.
- * Changes within a tenth of a second are batched. Each peer signs its record, so that no peer can speak for another.
+ * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends exchange
+ * the records that the other lacks. From then on each relays a new record to all neighbours but the one that sent it,
+ * as soon as the record's owner is reachable. Changes within a tenth of a second are batched. Each peer signs its
+ * record, so that no peer can speak for another.
  *
- * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it.
+ * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others
+ * ends at it.
  *
- * <p>Devices see each other only over links among themselves, because the devices of one server need not form one mesh. A server relays
- * nothing and has no record. Its graph holds what its devices {@link ServerReport report}.
+ * <p>Devices see each other only over links among themselves, because the devices of one server need not form one mesh.
+ * A server relays nothing and has no record. Its graph holds what its devices {@link ServerReport report}.
  *
  * <p>Loop only, except for {@link #graph}, {@link #history} and {@link #details}.
  */
@@ -86,7 +88,10 @@ public final class Presence implements SideChannel {
         });
     }
 
-    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is left to inform. */
+    /**
+     * Ignores work that is rejected because the database closes: that is no failure, and no remote peer is left to
+     * inform.
+     */
     private static Offload whileOpen(Offload offload) {
         return (work, done) -> offload.run(work, failure -> {
             if (!(failure instanceof IbidException refused && refused.code() == ErrorCode.STORE_CLOSED)) {
@@ -155,8 +160,8 @@ public final class Presence implements SideChannel {
     }
 
     /**
-     * Announces this peer's identity and rights, and believes the identities that its authorities attest. All records are dropped when the authorities change:
-     * the sessions restart then, and bring the records again.
+     * Announces this peer's identity and rights, and believes the identities that its authorities attest. All records
+     * are dropped when the authorities change: the sessions restart then, and bring the records again.
      */
     public void setLogin(Login login) {
         if (verifier.setAuthorities(login.authorities())) {
@@ -172,7 +177,9 @@ public final class Presence implements SideChannel {
         onGraphChange();
     }
 
-    /** Without multihop, this peer relays no records of other peers, and its graph shows only its direct connections. */
+    /**
+     * Without multihop, this peer relays no records of other peers, and its graph shows only its direct connections.
+     */
     public void setMultihop(boolean multihop) {
         if (multihop != isMultihop) {
             isMultihop = multihop;
@@ -291,8 +298,8 @@ public final class Presence implements SideChannel {
     }
 
     /**
-     * A server cannot tell a device to supersede a record from a run whose clock was ahead. So it lets any other epoch replace the record of
-     * an unreachable device.
+     * A server cannot tell a device to supersede a record from a run whose clock was ahead. So it lets any other epoch
+     * replace the record of an unreachable device.
      */
     boolean isNews(PeerKey owner, Version version) {
         if (owner.equals(own)) {
@@ -396,7 +403,9 @@ public final class Presence implements SideChannel {
         List.copyOf(peers).forEach(PresencePeer::flush);
     }
 
-    /** The report ends at peers that report to a server themselves, so a record reaches the server a few times at most. */
+    /**
+     * The report ends at peers that report to a server themselves, so a record reaches the server a few times at most.
+     */
     private void reportToServers() {
         SignedRecord self = ownRecord.signed();
         for (ServerReport server : List.copyOf(servers)) {

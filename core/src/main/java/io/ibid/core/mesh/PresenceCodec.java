@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Encodes the presence channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link
- * MalformedException}, and takes no
- * more memory than the frame has bytes. Stateless.
+ * Encodes the presence channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but
+ * {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
  */
 final class PresenceCodec {
     private static final int SKIPPABLE_FROM = 128;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The mesh as one peer sees it. Immutable.
  *
  * @param hasServer whether this peer has a link to a server
- * @param connections the links of this peer, ascending by key; those to servers are left out, and a server has only those to devices
- *     that report a mesh
+ * @param connections the links of this peer, ascending by key; those to servers are left out, and a server has only
+ *     those to devices that report a mesh
  * @param others the peers that can be reached over links, directly or through others, ascending by key
  */
 public record PresenceGraph(boolean hasServer, List<Connection> connections, List<Member> others) {
@@ -58,7 +58,10 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
             return details == null ? null : details.subscriptions();
         }
 
-        /** Who has logged in on it, if a trusted authority attests this and the login is neither revoked nor expired; else null. */
+        /**
+         * Who has logged in on it, if a trusted authority attests this and the login is neither revoked nor expired;
+         * else null.
+         */
         public @Nullable Attestation identityAt(long wallMs) {
             Attestation identity = details == null ? null : details.identity();
             return identity == null || identity.isExpiredAt(wallMs) ? null : identity;

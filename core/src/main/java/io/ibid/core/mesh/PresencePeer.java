@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The presence protocol between two devices. Each side first sends the versions of the records that it has (KNOWN), and responds to the other's
- * KNOWN with the records that the other lacks. From then on it pushes new records.
+ * The presence protocol between two devices. Each side first sends the versions of the records that it has (KNOWN), and
+ * responds to the other's KNOWN with the records that the other lacks. From then on it pushes new records.
  *
- * <p>Over Bluetooth, records leave in small bursts, so that no edit waits long behind them. A record that changes or arrives from the remote
- * peer during the pause is sent once, or not at all. Loop only.
+ * <p>Over Bluetooth, records leave in small bursts, so that no edit waits long behind them. A record that changes or
+ * arrives from the remote peer during the pause is sent once, or not at all. Loop only.
  */
 final class PresencePeer implements SideChannel.Handler {
     private static final long BURST_INTERVAL_MS = 500;

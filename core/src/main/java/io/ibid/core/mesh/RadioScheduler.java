@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a radio advertises, scans and dials. The {@link ConnectionChooser} decides whom it dials.
  *
- * <p>A device's radio address changes, so a candidate is named by its key prefix, and a dial takes the latest handle. A dial occupies the
- * radio, and one to a device that has left takes seconds. So only a device that was heard a moment ago is dialed, and of two devices the
- * one with the smaller prefix goes first.
+ * <p>A device's radio address changes, so a candidate is named by its key prefix, and a dial takes the latest handle. A
+ * dial occupies the radio, and one to a device that has left takes seconds. So only a device that was heard a moment
+ * ago is dialed, and of two devices the one with the smaller prefix goes first.
  *
  * <p>Loop only, except where a method says otherwise.
  */
@@ -76,7 +76,10 @@ public final class RadioScheduler {
         this(chooser, radio, TRANSPORT, LinkProfile.BLUETOOTH_LE);
     }
 
-    /** @param transport the {@link Link#transport} of the radio's links, the source of its candidates and the scheme of their addresses */
+    /**
+     * @param transport the {@link Link#transport} of the radio's links, the source of its candidates and the scheme of
+     *     their addresses
+     */
     public RadioScheduler(ConnectionChooser chooser, Radio radio, String transport, LinkProfile profile) {
         this.transport = transport;
         this.profile = profile;

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that are still to be sent on one link. It holds their owners and looks each record up when the link has capacity, so a slow or
- * half-open link costs one entry per known peer, however often the records change. Loop only.
+ * The records that are still to be sent on one link. It holds their owners and looks each record up when the link has
+ * capacity, so a slow or half-open link costs one entry per known peer, however often the records change. Loop only.
  */
 final class RecordQueue {
     private final LinkShare link;
@@ -54,7 +54,10 @@ final class RecordQueue {
         }
     }
 
-    /** Sends one frame of about this size if the link has capacity, and returns its bytes. The caller repeats that for the rest. */
+    /**
+     * Sends one frame of about this size if the link has capacity, and returns its bytes. The caller repeats that for
+     * the rest.
+     */
     int sendBurst(Threshold size) {
         return link.hasRoom() ? sendFrame(size) : 0;
     }

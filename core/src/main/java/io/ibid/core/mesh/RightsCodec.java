@@ -9,12 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the end of a presence record: a table of rights, and the number of an entry for the owner and for each connection. Stateless. */
+/**
+ * Encodes the end of a presence record: a table of rights, and the number of an entry for the owner and for each
+ * connection. Stateless.
+ */
 final class RightsCodec {
 
     private RightsCodec() {}
 
-    /** Writes nothing in a mesh without logins. Says nothing of the neighbors whose rights do not fit into the table. */
+    /**
+     * Writes nothing in a mesh without logins. Says nothing of the neighbors whose rights do not fit into the table.
+     */
     static void write(ByteWriter out, PeerDetails details, List<Connection> connections) {
         List<Rights> table = new ArrayList<>();
         addIfRoom(table, details.rights());
@@ -34,8 +39,8 @@ final class RightsCodec {
     }
 
     /**
-     * Returns the record with the rights that follow in its bytes. Malformed rights are left out, and are no fault of the session: a
-     * neighbor of an earlier version forwards them unread.
+     * Returns the record with the rights that follow in its bytes. Malformed rights are left out, and are no fault of
+     * the session: a neighbor of an earlier version forwards them unread.
      */
     static PeerRecord read(ByteReader in, PeerRecord record) {
         PeerDetails details = record.details();

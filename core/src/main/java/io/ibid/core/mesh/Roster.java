@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The latest record of every other peer, and the graph that these records span. A link counts when both of its ends list it, so the death of
- * a peer shows as soon as its neighbours have noticed. A peer that is unreachable over such links is not shown, and its record expires.
+ * The latest record of every other peer, and the graph that these records span. A link counts when both of its ends
+ * list it, so the death of a peer shows as soon as its neighbours have noticed. A peer that is unreachable over such
+ * links is not shown, and its record expires.
  *
- * <p>A new record costs work in proportion to its links and to the peers that it makes reachable. Only {@link #members} visits the whole
- * graph, and so only it notices that a peer has become unreachable. Loop only.
+ * <p>A new record costs work in proportion to its links and to the peers that it makes reachable. Only {@link #members}
+ * visits the whole graph, and so only it notices that a peer has become unreachable. Loop only.
  */
 final class Roster {
     private static final Logger log = Logs.of(Roster.class);
@@ -53,7 +54,10 @@ final class Roster {
         private SignedRecord signed;
         /** The nodes that list this one and that it lists. */
         private final List<Node> links = new ArrayList<>(4);
-        /** The neighbour that sent the record, while the record is held back because its owner is unreachable; else null. */
+        /**
+         * The neighbour that sent the record, while the record is held back because its owner is unreachable; else
+         * null.
+         */
         private @Nullable PeerKey heldFrom;
         /** Since when the owner is unreachable, or {@link #REACHABLE}. */
         private long goneSinceMs;
@@ -79,7 +83,10 @@ final class Roster {
             return goneSinceMs == REACHABLE;
         }
 
-        /** Texts are held twice: encoded and decoded. Readers of the graph parse all metadata, which may take four times the roster's limit. */
+        /**
+         * Texts are held twice: encoded and decoded. Readers of the graph parse all metadata, which may take four times
+         * the roster's limit.
+         */
         private long size() {
             return RECORD_OVERHEAD_BYTES
                     + Math.max(2L * signed.bytes().length, parsedMetadataBytes() / 4)
@@ -265,8 +272,9 @@ final class Roster {
     }
 
     /**
-     * Frees a quarter of the capacity. A record is charged to the peers on the path to its owner or, if there is no path, to the neighbour that
-     * sent it. So a flood of invented peers displaces only those behind the peer that invents them.
+     * Frees a quarter of the capacity. A record is charged to the peers on the path to its owner or, if there is no
+     * path, to the neighbour that sent it. So a flood of invented peers displaces only those behind the peer that
+     * invents them.
      */
     private void evict() {
         FairShare<Node> tree = new FairShare<>();

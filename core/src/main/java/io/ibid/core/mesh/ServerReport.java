@@ -8,12 +8,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A device's link to a server, on which the device reports the peers that reach the server through it. The server sends nothing. Loop only. */
+/**
+ * A device's link to a server, on which the device reports the peers that reach the server through it. The server sends
+ * nothing. Loop only.
+ */
 final class ServerReport implements SideChannel.Handler {
     private final Presence presence;
     private final ChannelLink link;
     private final RecordQueue queue;
-    /** The versions that the server has or will get. A peer that leaves is removed, because the server lets its record expire. */
+    /**
+     * The versions that the server has or will get. A peer that leaves is removed, because the server lets its record
+     * expire.
+     */
     private Map<PeerKey, Version> reported = new LinkedHashMap<>();
 
     ServerReport(Presence presence, ChannelLink link) {
@@ -22,14 +28,17 @@ final class ServerReport implements SideChannel.Handler {
         this.queue = new RecordQueue(link, presence::record);
     }
 
-    /** A peer that hides after it was reported stays in the report until it leaves. Otherwise the server would keep its outdated links. */
+    /**
+     * A peer that hides after it was reported stays in the report until it leaves. Otherwise the server would keep its
+     * outdated links.
+     */
     boolean mayReport(PeerRecord record) {
         return !record.isHiddenFromServers() || reported.containsKey(record.owner());
     }
 
     /**
-     * Sends what has changed since the last call. A device that has had no neighbour in this session sends nothing, so a fleet without a mesh
-     * costs its server nothing.
+     * Sends what has changed since the last call. A device that has had no neighbour in this session sends nothing, so
+     * a fleet without a mesh costs its server nothing.
      *
      * @param records this device's own, and those of the peers behind it
      */

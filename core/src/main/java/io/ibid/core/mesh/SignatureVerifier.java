@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Verifies received records off the loop, one batch at a time. Each neighbour has a queue of its own and an equal share of every batch, and the
- * longest queue is shortened when all together are too large. So forged records neither displace nor delay those from other neighbours. Loop only.
+ * Verifies received records off the loop, one batch at a time. Each neighbour has a queue of its own and an equal share
+ * of every batch, and the longest queue is shortened when all together are too large. So forged records neither
+ * displace nor delay those from other neighbours. Loop only.
  */
 final class SignatureVerifier {
     private static final Logger log = Logs.of(SignatureVerifier.class);
@@ -31,7 +32,10 @@ final class SignatureVerifier {
         @Nullable
         Attestation verifiedIdentity(PeerKey owner);
 
-        /** Takes a record that its owner has signed. An identity that no trusted authority has signed was removed from it. */
+        /**
+         * Takes a record that its owner has signed. An identity that no trusted authority has signed was removed from
+         * it.
+         */
         void onVerified(SignedRecord record, PeerKey source);
 
         void onBatchEnded();
@@ -96,7 +100,10 @@ final class SignatureVerifier {
         this.host = host;
     }
 
-    /** Sets whose attestations are believed; false if nothing has changed. A batch that is in flight during a change is discarded. */
+    /**
+     * Sets whose attestations are believed; false if nothing has changed. A batch that is in flight during a change is
+     * discarded.
+     */
     boolean setAuthorities(List<PeerKey> keys) {
         boolean isChanged = !keys.equals(authorities);
         authorities = keys;

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as its owner has said and signed it. It is passed on as it came, with what a later version may have put into it.
+ * A record as its owner has said and signed it. It is passed on as it came, with what a later version may have put into
+ * it.
  *
  * @param bytes the record, see {@link PresenceCodec}
  */

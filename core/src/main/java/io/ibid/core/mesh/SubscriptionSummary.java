@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What a peer subscribes to, in a few bytes of its presence record. A peer relays only the documents that it subscribes to, so the
- * connection rule needs this to tell which paths carry which documents. Immutable.
+ * What a peer subscribes to, in a few bytes of its presence record. A peer relays only the documents that it subscribes
+ * to, so the connection rule needs this to tell which paths carry which documents. Immutable.
  *
  * @param topics ascending
  */
@@ -24,7 +24,10 @@ public record SubscriptionSummary(List<Topic> topics) {
         topics = List.copyOf(topics);
     }
 
-    /** Leaves out the topics that others include. If too many remain, it drops the filters' hashes first, and then whole collections. */
+    /**
+     * Leaves out the topics that others include. If too many remain, it drops the filters' hashes first, and then whole
+     * collections.
+     */
     public static SubscriptionSummary of(Collection<Topic> all) {
         TreeSet<Topic> topics = new TreeSet<>(all);
         TreeSet<Integer> subscribed = new TreeSet<>();

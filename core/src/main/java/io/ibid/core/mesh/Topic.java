@@ -1,8 +1,8 @@
 package io.ibid.core.mesh;
 
 /**
- * The documents of one collection that a peer is interested in, as two hashes. A collision can make the connection rule choose a needless
- * link or miss a useful one, but never affects which documents a link carries.
+ * The documents of one collection that a peer is interested in, as two hashes. A collision can make the connection rule
+ * choose a needless link or miss a useful one, but never affects which documents a link carries.
  *
  * @param collection the hash of the collection's name
  * @param filter the hash of the subscription, or {@link #ALL}, {@link #SOME} or {@link #NONE}

@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Newer methods of arrays and buffers. Those of {@link ByteBuffer} differ from the older ones only in their return type. */
+/**
+ * Newer methods of arrays and buffers. Those of {@link ByteBuffer} differ from the older ones only in their return
+ * type.
+ */
 public final class ArrayBackports {
 
     private ArrayBackports() {}

@@ -6,8 +6,9 @@ import java.math.RoundingMode;
 import java.util.List;
 
 /**
- * {@link Double#toString} as it is from JDK 19 on: the shortest digits that give the number back. Older runtimes write {@code 2e23} as
- * {@code 1.9999999999999998E23}, so peers would disagree about a query that turns a float into a string.
+ * {@link Double#toString} as it is from JDK 19 on: the shortest digits that give the number back. Older runtimes write
+ * {@code 2e23} as {@code 1.9999999999999998E23}, so peers would disagree about a query that turns a float into a
+ * string.
  */
 public final class DoubleText {
     private static final boolean IS_RUNTIME_EXACT =

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
-/** The hot operations that a JDK does faster than plain Java can. This class has the plain versions, which Android runs. */
+/**
+ * The hot operations that a JDK does faster than plain Java can. This class has the plain versions, which Android runs.
+ */
 class Intrinsics {
     /** A constant, so that the JIT compiler inlines the calls. */
     static final Intrinsics FASTEST = fastest();

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the criteria of a bound condition. Of a conjunction one operand's criteria will do, and the one is taken that few documents
- * meet, as far as its form tells; a disjunction needs those of all its operands. An empty list says that the condition never holds.
+ * Finds the criteria of a bound condition. Of a conjunction one operand's criteria will do, and the one is taken that
+ * few documents meet, as far as its form tells; a disjunction needs those of all its operands. An empty list says that
+ * the condition never holds.
  */
 final class Criteria {
 
@@ -59,7 +60,10 @@ final class Criteria {
         return criteria == null || QueryThreshold.CONDITION_CRITERIA.isExceededBy(criteria.size()) ? null : criteria;
     }
 
-    /** The result of {@link #of}, and then the other equalities of a conjunction, each of which would do as well. Empty if there is none. */
+    /**
+     * The result of {@link #of}, and then the other equalities of a conjunction, each of which would do as well. Empty
+     * if there is none.
+     */
     List<List<Criterion>> alternatives(Expression condition) {
         List<Expression> operands = condition instanceof Expression.And and ? and.operands() : List.of();
         Stream<List<Criterion>> equalities = operands.stream()

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something simple that can be said about one field of a document, by which many conditions can be indexed. A document that meets a
- * condition meets one of its criteria at least; the other way round nothing is promised. The path may begin with {@code _id}.
+ * Something simple that can be said about one field of a document, by which many conditions can be indexed. A document
+ * that meets a condition meets one of its criteria at least; the other way round nothing is promised. The path may
+ * begin with {@code _id}.
  */
 public sealed interface Criterion {
 
@@ -20,6 +21,8 @@ public sealed interface Criterion {
         }
     }
 
-    /** The value is neither NULL nor MISSING and between the two in the total order, both included; null is no bound. */
+    /**
+     * The value is neither NULL nor MISSING and between the two in the total order, both included; null is no bound.
+     */
     record Within(Path path, @Nullable Value low, @Nullable Value high) implements Criterion {}
 }

@@ -6,8 +6,9 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * What one test of one document may cost. Conditions come from other peers too, and are tested where nobody waits for a single one: a
- * few loops in each other must not keep the device busy. The bounds are fixed, so that all peers come to the same answer.
+ * What one test of one document may cost. Conditions come from other peers too, and are tested where nobody waits for a
+ * single one: a few loops in each other must not keep the device busy. The bounds are fixed, so that all peers come to
+ * the same answer.
  */
 final class FilterLimits implements Limits {
 

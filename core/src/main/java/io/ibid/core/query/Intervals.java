@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the intervals in which a value lies, in {@code log n} steps and one per hit: a balanced search tree over the lower ends that
- * knows of each subtree how far up it reaches. The tree is an array, sorted when it is first asked after a change, because observers
- * come and go in bursts while documents change all the time. Confinement: loop.
+ * Finds the intervals in which a value lies, in {@code log n} steps and one per hit: a balanced search tree over the
+ * lower ends that knows of each subtree how far up it reaches. The tree is an array, sorted when it is first asked
+ * after a change, because observers come and go in bursts while documents change all the time. Confinement: loop.
  */
 final class Intervals<T> {
     private record Interval<T>(
@@ -33,7 +33,10 @@ final class Intervals<T> {
         built &= !sorted.removeIf(interval -> interval.owner.equals(owner));
     }
 
-    /** Counts the intervals that have a value in common with this one. Scans, because a search would sort after each addition. */
+    /**
+     * Counts the intervals that have a value in common with this one. Scans, because a search would sort after each
+     * addition.
+     */
     long overlapping(@Nullable Value low, @Nullable Value high) {
         return sorted.stream()
                 .filter(other ->

@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one live query makes of single documents. Confinement: one thread at a time, because it keeps what it has prepared from one
- * document to the next. Each call may throw an {@link io.ibid.core.error.IbidException}, as running the query over the document would.
+ * What one live query makes of single documents. Confinement: one thread at a time, because it keeps what it has
+ * prepared from one document to the next. Each call may throw an {@link io.ibid.core.error.IbidException}, as running
+ * the query over the document would.
  */
 public final class LiveReading {
     private final LiveSelect select;
@@ -63,8 +64,8 @@ public final class LiveReading {
     }
 
     /**
-     * Roughly where a document stands in the order of the result: where two of these numbers, without sign, differ, the documents stand
-     * in that order.
+     * Roughly where a document stands in the order of the result: where two of these numbers, without sign, differ, the
+     * documents stand in that order.
      *
      * @param keys as {@link #keys} gave them
      */

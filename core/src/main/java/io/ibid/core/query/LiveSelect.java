@@ -31,14 +31,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An observed SELECT with its arguments, taken apart so that a change of one document can be judged without running it. Immutable; any
- * thread.
+ * An observed SELECT with its arguments, taken apart so that a change of one document can be judged without running it.
+ * Immutable; any thread.
  *
- * <p>What is known of it comes in three degrees. When time is in the condition, nothing: every change of its collections may change the
- * result. Else there is a condition that every document meets which has a part in the result; for a join there is one for each of its
- * {@link #terms}. And when it is no join and each such document
- * gives one row by itself, it is {@link #isRowWise()}: the result is the rows of these documents in the order of {@link LiveReading#keys}
- * and then of their ids, from {@link #offset()} on, at most {@link #limit()}.
+ * <p>What is known of it comes in three degrees. When time is in the condition, nothing: every change of its
+ * collections may change the result. Else there is a condition that every document meets which has a part in the
+ * result; for a join there is one for each of its {@link #terms}. And when it is no join and each such document gives
+ * one row by itself, it is {@link #isRowWise()}: the result is the rows of these documents in the order of
+ * {@link LiveReading#keys} and then of their ids, from {@link #offset()} on, at most {@link #limit()}.
  */
 public final class LiveSelect {
     private final Statement statement;
@@ -58,8 +58,8 @@ public final class LiveSelect {
     private final List<LiveTerm> terms;
 
     /**
-     * @throws QueryException {@code query/unsupported} for anything but a SELECT, {@code query/parameter} when an argument is missing,
-     *     {@code query/evaluation} for an impossible LIMIT or OFFSET
+     * @throws QueryException {@code query/unsupported} for anything but a SELECT, {@code query/parameter} when an
+     *     argument is missing, {@code query/evaluation} for an impossible LIMIT or OFFSET
      */
     public LiveSelect(Statement statement, Value.Struct arguments) {
         statement.requireObservable();
@@ -214,8 +214,9 @@ public final class LiveSelect {
     }
 
     /**
-     * The order of the result with the id behind it, so that an index can find the first rows, and LIMIT. Aliases of the projection are
-     * replaced by what they mean; where one stands inside a larger expression, all rows have to come.
+     * The order of the result with the id behind it, so that an index can find the first rows, and LIMIT. Aliases of
+     * the projection are replaced by what they mean; where one stands inside a larger expression, all rows have to
+     * come.
      */
     private Command.Range firstOf(long rows) {
         if (command.from() == null) {

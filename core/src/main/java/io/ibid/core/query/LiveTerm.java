@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A collection in an observed join: tells which of its documents may have a part in the result. Immutable; any thread. */
+/**
+ * A collection in an observed join: tells which of its documents may have a part in the result. Immutable; any thread.
+ */
 public final class LiveTerm {
     private final Statement statement;
     private final TermCondition term;
@@ -70,7 +72,9 @@ public final class LiveTerm {
         return term.term().typing();
     }
 
-    /** The criteria of which a document meets one at least when it has a part in the result; null when there are none. */
+    /**
+     * The criteria of which a document meets one at least when it has a part in the result; null when there are none.
+     */
     public @Nullable List<Criterion> criteria() {
         return criteria;
     }

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which of many queries a document may have a part in: those with a criterion that it meets, and those of which nothing is
- * known. It may name a query several times, and one whose condition the document does not meet after all, but it leaves none out. Its
- * cost grows with the paths that occur in criteria and with the hits, not with the queries. Confinement: loop.
+ * Tells which of many queries a document may have a part in: those with a criterion that it meets, and those of which
+ * nothing is known. It may name a query several times, and one whose condition the document does not meet after all,
+ * but it leaves none out. Its cost grows with the paths that occur in criteria and with the hits, not with the queries.
+ * Confinement: loop.
  */
 public final class PredicateIndex<T> {
 
@@ -64,8 +65,8 @@ public final class PredicateIndex<T> {
     }
 
     /**
-     * Chooses among a query's alternatives the one that the fewest other queries share, and the first among equals. So queries for
-     * {@code tenant = 1 AND shop = n} are spread by their shops. Returns null if there is no alternative.
+     * Chooses among a query's alternatives the one that the fewest other queries share, and the first among equals. So
+     * queries for {@code tenant = 1 AND shop = n} are spread by their shops. Returns null if there is no alternative.
      */
     public @Nullable List<Criterion> leastShared(List<List<Criterion>> alternatives) {
         return alternatives.stream()
@@ -144,7 +145,8 @@ public final class PredicateIndex<T> {
     }
 
     /**
-     * Shows the queries in which the document may have had a part before, or may have one after; null: it was or is not there.
+     * Shows the queries in which the document may have had a part before, or may have one after; null: it was or is not
+     * there.
      *
      * @return how many were shown
      */

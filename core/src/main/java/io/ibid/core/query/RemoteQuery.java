@@ -9,8 +9,8 @@ import io.ibid.core.query.syntax.QueryException;
 import java.util.List;
 
 /**
- * {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}: a question for other devices. The condition is about the rows of
- * {@value #PEERS}; both halves take the same arguments. Immutable.
+ * {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}: a question for other devices. The condition is about the
+ * rows of {@value #PEERS}; both halves take the same arguments. Immutable.
  *
  * @param peers selects the {@code peerKeyString} of those who are asked
  * @param question what they are asked: a SELECT, perhaps with EXPLAIN or PROFILE before it, or an EXECUTE FUNCTION

@@ -40,8 +40,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One DQL statement, parsed, bound and planned. Immutable and thread-safe; depends on nothing but its text and options, so it can
- * be cached under them and executed any number of times with different arguments.
+ * One DQL statement, parsed, bound and planned. Immutable and thread-safe; depends on nothing but its text and options,
+ * so it can be cached under them and executed any number of times with different arguments.
  */
 public final class Statement {
     private final String text;
@@ -104,8 +104,8 @@ public final class Statement {
     /**
      * Parses and plans a statement.
      *
-     * @throws QueryException {@code query/invalid} when it is no DQL, {@code query/unsupported} when a known clause is not served
-     *     (yet), {@code query/evaluation} when it makes no sense
+     * @throws QueryException {@code query/invalid} when it is no DQL, {@code query/unsupported} when a known clause is
+     *     not served (yet), {@code query/evaluation} when it makes no sense
      */
     public static Statement prepare(String text, StatementOptions options) {
         return of(text, options, Parser.parse(text));
@@ -131,8 +131,9 @@ public final class Statement {
     }
 
     /**
-     * This statement as it runs for a restricted credential: whatever source or transaction it is given, it sees only the readable documents
-     * and fails on a forbidden write. This instance stays unrestricted, so a cache can share it between credentials.
+     * This statement as it runs for a restricted credential: whatever source or transaction it is given, it sees only
+     * the readable documents and fails on a forbidden write. This instance stays unrestricted, so a cache can share it
+     * between credentials.
      */
     public Statement restrictedTo(DocumentAccess access) {
         return new Statement(this, access);
@@ -151,13 +152,19 @@ public final class Statement {
         return access == null ? source : new RestrictedSource(source, access, limits);
     }
 
-    /** Whether rows of several collections are joined; then it depends on their indexes whether it can be executed at all. */
+    /**
+     * Whether rows of several collections are joined; then it depends on their indexes whether it can be executed at
+     * all.
+     */
     public boolean isJoin() {
         return program.selections().stream()
                 .anyMatch(selection -> !selection.joins().isEmpty());
     }
 
-    /** Roughly what the statement takes in the heap with its plan. Both grow with the text; lists of short literals are densest. */
+    /**
+     * Roughly what the statement takes in the heap with its plan. Both grow with the text; lists of short literals are
+     * densest.
+     */
     public long memoryBytes() {
         return 2_048 + 48L * text.length();
     }
@@ -222,8 +229,8 @@ public final class Statement {
     }
 
     /**
-     * What the statement does that this one shows, helps or profiles; its own kind when it is no such statement. Who may not run that may
-     * not run this one either.
+     * What the statement does that this one shows, helps or profiles; its own kind when it is no such statement. Who
+     * may not run that may not run this one either.
      */
     public StatementKind carries() {
         return carries;
@@ -272,7 +279,10 @@ public final class Statement {
         return new Execution(text, arguments, scope, kind, profiled ? new Profile(scope.limits, text) : null);
     }
 
-    /** Runs a SELECT or a mutation inside a transaction. When it throws, what it wrote so far has to be undone by the caller. */
+    /**
+     * Runs a SELECT or a mutation inside a transaction. When it throws, what it wrote so far has to be undone by the
+     * caller.
+     */
     public Result execute(Target target, Value.Struct arguments, Limits limits) {
         if (isReadOnly()) {
             return execute(target.source(), arguments, limits);
@@ -328,7 +338,9 @@ public final class Statement {
         }
     }
 
-    /** Runs CREATE INDEX or DROP INDEX. A new index can be used when it is built, which may be later than the result. */
+    /**
+     * Runs CREATE INDEX or DROP INDEX. A new index can be used when it is built, which may be later than the result.
+     */
     public Result execute(Schema schema, Value.Struct arguments, Limits limits) {
         if (kind.needs() != StatementKind.Needs.SCHEMA) {
             throw new AssertionError(kind + " is no statement about indexes");

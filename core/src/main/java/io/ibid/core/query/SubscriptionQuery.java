@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a peer wants to have: {@code SELECT * FROM collection [WHERE condition]} with its arguments bound. Immutable.
  *
- * <p>Two queries that mean the same have the same canonical text and arguments, however their authors named parameters, aliases and
- * variables. These travel to other peers, which make an equal query of them with {@link #ofCanonical}, whatever their own settings are:
- * the mode in which fields are typed is written at the head of the text.
+ * <p>Two queries that mean the same have the same canonical text and arguments, however their authors named parameters,
+ * aliases and variables. These travel to other peers, which make an equal query of them with {@link #ofCanonical},
+ * whatever their own settings are: the mode in which fields are typed is written at the head of the text.
  */
 public final class SubscriptionQuery implements RowFilter {
     private static final String STRICT_HEAD = "/*+ {\"#strict\":true} */ ";
@@ -93,7 +93,8 @@ public final class SubscriptionQuery implements RowFilter {
      * Prepares a subscription as its author wrote it.
      *
      * @param options the settings of the peer that subscribes; the canonical text carries them on
-     * @throws QueryException {@code query/unsupported} for anything a subscription may not have, and as {@link Statement#prepare}
+     * @throws QueryException {@code query/unsupported} for anything a subscription may not have, and as
+     *     {@link Statement#prepare}
      */
     public static SubscriptionQuery prepare(String text, StatementOptions options, Value.Struct arguments) {
         return prepare(text, options, arguments, Parser.SHALLOW);
@@ -104,7 +105,9 @@ public final class SubscriptionQuery implements RowFilter {
         return new Making(text, options, arguments, nestingMax).query();
     }
 
-    /** Makes the query again out of what {@link #canonicalText} and {@link #arguments} gave, on this peer or another. */
+    /**
+     * Makes the query again out of what {@link #canonicalText} and {@link #arguments} gave, on this peer or another.
+     */
     public static SubscriptionQuery ofCanonical(String canonicalText, Value.Struct arguments) {
         boolean strict = canonicalText.startsWith(STRICT_HEAD);
         String text = strict ? canonicalText.substring(STRICT_HEAD.length()) : canonicalText;
@@ -221,7 +224,9 @@ public final class SubscriptionQuery implements RowFilter {
             return head.toString();
         }
 
-        /** Paths are sorted, so the children of a map follow it, each level deeper than the one before by one at most. */
+        /**
+         * Paths are sorted, so the children of a map follow it, each level deeper than the one before by one at most.
+         */
         private static void definitions(StringBuilder out, Typing typing) {
             int open = 0;
             for (Map.Entry<Path, FieldType> entry : typing.declared().entrySet()) {
@@ -274,7 +279,10 @@ public final class SubscriptionQuery implements RowFilter {
         return !term.system() && (condition == null || condition.matches(row));
     }
 
-    /** Alternative lists of criteria. A selected document meets one criterion of each list. Empty if nothing simple can be said. */
+    /**
+     * Alternative lists of criteria. A selected document meets one criterion of each list. Empty if nothing simple can
+     * be said.
+     */
     public List<List<Criterion>> criteria() {
         return criteria;
     }
@@ -299,7 +307,9 @@ public final class SubscriptionQuery implements RowFilter {
                 && values.stream().allMatch(DocumentId::isShortText);
     }
 
-    /** Whether {@link #selectIds} can be expected to read an index, or a range of ids, instead of the whole collection. */
+    /**
+     * Whether {@link #selectIds} can be expected to read an index, or a range of ids, instead of the whole collection.
+     */
     public boolean mayUse(IndexCatalogue indexes) {
         List<IndexShape> available = indexes.of(collection());
         Predicate<Path> isIndexed = path -> (FieldUse.isOfId(path) && path.depth() == 1)
@@ -311,8 +321,9 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Runs the query as a statement, and returns the ids of at most so many visible documents that it selects. Returns null if the statement
-     * fails or costs more than a few tests of each document; {@link #matches} may succeed even so.
+     * Runs the query as a statement, and returns the ids of at most so many visible documents that it selects. Returns
+     * null if the statement fails or costs more than a few tests of each document; {@link #matches} may succeed even
+     * so.
      */
     public @Nullable List<DocumentId> selectIds(Source source, int max) {
         String text = "SELECT _id" + canonicalText.substring(canonicalText.indexOf(" FROM "));
@@ -341,7 +352,8 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Whether it would have selected a document that was deleted. False also when it selects by a field that is not known any more.
+     * Whether it would have selected a document that was deleted. False also when it selects by a field that is not
+     * known any more.
      *
      * @param last the last values of some top-level fields
      */
@@ -389,7 +401,10 @@ public final class SubscriptionQuery implements RowFilter {
         return known;
     }
 
-    /** What tells it from all queries that do not mean the same, for people: the canonical text, and the arguments if there are any. */
+    /**
+     * What tells it from all queries that do not mean the same, for people: the canonical text, and the arguments if
+     * there are any.
+     */
     public String name() {
         return arguments.isEmpty() ? canonicalText : canonicalText + " " + Json.write(arguments);
     }

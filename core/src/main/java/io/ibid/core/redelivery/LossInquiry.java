@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A device's end of the channel of losses: asks its server about the delivered evictions that are in doubt and have no copy, a page at a time,
- * and lists the missing ones in {@code system:losses}. Each response ends the doubt, so sessions of any length make progress. Loop only.
+ * A device's end of the channel of losses: asks its server about the delivered evictions that are in doubt and have no
+ * copy, a page at a time, and lists the missing ones in {@code system:losses}. Each response ends the doubt, so
+ * sessions of any length make progress. Loop only.
  */
 final class LossInquiry {
     private static final Logger log = Logs.of(LossInquiry.class);

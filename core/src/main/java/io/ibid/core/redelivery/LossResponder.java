@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A server's end of the channel of losses: tells a device which of its delivered versions are missing here, and lists those in
- * {@code system:losses}. It lists only documents that the device may write, and of those that it may not read it reveals
- * only whether its own events are here. Loop only.
+ * A server's end of the channel of losses: tells a device which of its delivered versions are missing here, and lists
+ * those in {@code system:losses}. It lists only documents that the device may write, and of those that it may not read
+ * it reveals only whether its own events are here. Loop only.
  */
 final class LossResponder {
     private static final Logger log = Logs.of(LossResponder.class);

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Delivers evicted changes again to a server that may have lost them, and has the others looked for. The check runs when a session with a
- * server begins, before any of its units, so that an older version from the server meets the newer copy. Loop only.
+ * Delivers evicted changes again to a server that may have lost them, and has the others looked for. The check runs
+ * when a session with a server begins, before any of its units, so that an older version from the server meets the
+ * newer copy. Loop only.
  */
 public final class Redelivery implements SideChannel {
     private static final Logger log = Logs.of(Redelivery.class);
@@ -103,7 +104,10 @@ public final class Redelivery implements SideChannel {
             });
         }
 
-        /** A new store id is found again in the next session. So is a rollback, since the server takes a new id when it learns of that. */
+        /**
+         * A new store id is found again in the next session. So is a rollback, since the server takes a new id when it
+         * learns of that.
+         */
         private void retry(long intactUpTo, Throwable cause) {
             if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
                 return;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the {@link DeliveredEvictions} within their period and their bounds, and free of what the login may not read. A worker plans each pass
- * on a snapshot, and the plan is written in pages. Passes run one after another. Loop only.
+ * Keeps the {@link DeliveredEvictions} within their period and their bounds, and free of what the login may not read. A
+ * worker plans each pass on a snapshot, and the plan is written in pages. Passes run one after another. Loop only.
  */
 public final class Trimming {
     private static final Logger log = Logs.of(Trimming.class);
@@ -117,7 +117,10 @@ public final class Trimming {
         }
     }
 
-    /** If the totals cannot be read, some copies are assumed, so that a pass meets the failure and reports it to its caller. */
+    /**
+     * If the totals cannot be read, some copies are assumed, so that a pass meets the failure and reports it to its
+     * caller.
+     */
     private Totals totals() {
         try (Published now = published.get()) {
             return new DeliveredEvictions(now.image()).totals();
@@ -181,7 +184,10 @@ public final class Trimming {
             });
         }
 
-        /** Worker. A bound that is exceeded is undercut by a quarter, so that the next eviction does not need another pass. */
+        /**
+         * Worker. A bound that is exceeded is undercut by a quarter, so that the next eviction does not need another
+         * pass.
+         */
         private void plan() {
             List<DeliveredEviction> stored = new ArrayList<>();
             Permissions login;

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Decides what this peer hands over to one remote peer, of a document that the remote peer may read.
  *
  * <ul>
- *   <li>A peer that may write the document sends it as usual. For a remote peer that may not, it adds the signature that it has or makes.
- *   <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to the document, so
- *       that the remote peer's refusal is listed.
+ *   <li>A peer that may write the document sends it as usual. For a remote peer that may not, it adds the signature
+ *       that it has or makes.
+ *   <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to
+ *       the document, so that the remote peer's refusal is listed.
  * </ul>
  *
  * @param own what the remote peer lets this peer write
@@ -140,7 +141,8 @@ public record Handover(
     // ---- finding what was withheld or is unsigned
 
     /**
-     * Mixes what this class depends on into a filter tag, so that a resume token becomes invalid when more can be handed over or signed.
+     * Mixes what this class depends on into a filter tag, so that a resume token becomes invalid when more can be
+     * handed over or signed.
      *
      * @param readTag of the remote peer's read rules for the collection
      */
@@ -158,7 +160,9 @@ public record Handover(
         return new ByteReader(Sha256.digest().digest(terms.toByteArray())).fixed64() >>> 2 | 4;
     }
 
-    /** Any thread. Whether this peer needs a signature to pass the stored version on, and would get the remote peer's. */
+    /**
+     * Any thread. Whether this peer needs a signature to pass the stored version on, and would get the remote peer's.
+     */
     public boolean lacksSignature(Published snapshot, Record record) {
         return remoteVerifies
                 && !covers(own, record.key())

@@ -17,8 +17,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs a server's versions on demand, once for all sessions. Senders follow the change index, so a version is signed in one batch with
- * those that follow it there. Like read-ahead, the batches grow while their versions are asked for. Loop only.
+ * Signs a server's versions on demand, once for all sessions. Senders follow the change index, so a version is signed
+ * in one batch with those that follow it there. Like read-ahead, the batches grow while their versions are asked for.
+ * Loop only.
  */
 public final class VersionSigner {
     private record Signed(

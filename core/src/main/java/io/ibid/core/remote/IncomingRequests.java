@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The requests of one remote peer to this device. Each is first queued, then running, and then sending its response. Loop only. */
+/**
+ * The requests of one remote peer to this device. Each is first queued, then running, and then sending its response.
+ * Loop only.
+ */
 final class IncomingRequests {
 
     private final RemoteQueries queries;

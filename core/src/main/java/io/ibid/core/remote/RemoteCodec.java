@@ -9,9 +9,8 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 
 /**
- * The frames of the channel, one message each (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link
- * MalformedException}, and
- * takes no more memory than the frame has bytes. Stateless.
+ * The frames of the channel, one message each (docs/internals/side-channels.md). Reading is total: it throws nothing
+ * but {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
  */
 final class RemoteCodec {
     /** The memory of a request's arguments. A megabyte of ids takes a third of this. */

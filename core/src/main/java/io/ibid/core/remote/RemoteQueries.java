@@ -15,8 +15,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Sends requests to neighbours and receives theirs. On a link, a device accepts requests only from a server that it has dialled itself,
- * because any peer that dials in can claim to be a server. All other requests are {@link RoutedQueries}. Loop only, except for {@link
+ * Sends requests to neighbours and receives theirs. On a link, a device accepts requests only from a server that it has
+ * dialled itself, because any peer that dials in can claim to be a server. All other requests are
+ * {@link RoutedQueries}. Loop only, except for {@link
  * #connectedPeers}.
  */
 public final class RemoteQueries implements SideChannel {

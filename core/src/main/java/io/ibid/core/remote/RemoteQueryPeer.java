@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The remote queries on one link or tunnel: tracks our pending requests, and passes those of the remote peer to {@link IncomingRequests}. Loop only. */
+/**
+ * The remote queries on one link or tunnel: tracks our pending requests, and passes those of the remote peer to
+ * {@link IncomingRequests}. Loop only.
+ */
 final class RemoteQueryPeer {
 
     private final RemoteQueries queries;

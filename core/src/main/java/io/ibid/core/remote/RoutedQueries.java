@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges the requester by
- * its present credential, whoever relays. Loop only.
+ * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges
+ * the requester by its present credential, whoever relays. Loop only.
  */
 public final class RoutedQueries {
     private final RemoteQueries queries;

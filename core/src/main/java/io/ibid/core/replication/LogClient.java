@@ -7,8 +7,8 @@ public interface LogClient {
     void append(byte[] record);
 
     /**
-     * Whether every record that was appended has failed, or lies before this offset. Until then a copy would only wait behind its original, and
-     * delay the records after it.
+     * Whether every record that was appended has failed, or lies before this offset. Until then a copy would only wait
+     * behind its original, and delay the records after it.
      */
     boolean isSettledBefore(long offset);
 

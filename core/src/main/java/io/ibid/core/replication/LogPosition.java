@@ -10,8 +10,8 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What a reader knows after a prefix of the log. A replica stores it in the same batch as the writes of that prefix, so each write is applied
- * exactly once, whenever the process dies.
+ * What a reader knows after a prefix of the log. A replica stores it in the same batch as the writes of that prefix, so
+ * each write is applied exactly once, whenever the process dies.
  *
  * @param offset of the next record
  * @param fingerprint of the record before that one
@@ -33,7 +33,10 @@ public record LogPosition(
         return value == null ? START : Corruption.read(key, () -> decode(new ByteReader(value)));
     }
 
-    /** Whether a store has received all its writes from a log. A replica's folder that was then opened alone or salvaged has not. */
+    /**
+     * Whether a store has received all its writes from a log. A replica's folder that was then opened alone or salvaged
+     * has not.
+     */
     public static boolean isReplica(Snapshot store) {
         return Residence.CLUSTER.mark().equals(Metadata.place(store)) && store.get(key()) != null;
     }

@@ -14,7 +14,8 @@ import java.util.List;
 
 /**
  * Sends the batches of one term to the log, and again if they are lost. Batches gather in an open entry until a writer
- * waits for them, so one record carries a whole group commit. A sequence number always names the same bytes, which makes resending harmless.
+ * waits for them, so one record carries a whole group commit. A sequence number always names the same bytes, which
+ * makes resending harmless.
  */
 final class Proposals {
 

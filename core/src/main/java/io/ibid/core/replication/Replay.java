@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the records of the log into writes. The result depends on the log alone, so all replicas agree on it.
  *
- * <p>A CLAIM counts if it replaces the latest one that counted. A fragment counts if it belongs to that CLAIM and has the next sequence number.
- * Everything else is skipped: duplicates, what a deposed leader still sends, and what lies behind a gap until the gap is sent again. An
- * entry takes effect with its last fragment, and never if a CLAIM comes first.
+ * <p>A CLAIM counts if it replaces the latest one that counted. A fragment counts if it belongs to that CLAIM and has
+ * the next sequence number. Everything else is skipped: duplicates, what a deposed leader still sends, and what lies
+ * behind a gap until the gap is sent again. An entry takes effect with its last fragment, and never if a CLAIM comes
+ * first.
  */
 final class Replay {
     private LogPosition position;
@@ -87,7 +88,10 @@ final class Replay {
         return entry.length > 0;
     }
 
-    /** The writes of the entries that were completed since the last call, with the position behind them; empty if that has not moved. */
+    /**
+     * The writes of the entries that were completed since the last call, with the position behind them; empty if that
+     * has not moved.
+     */
     Batch take() {
         Batch taken = writes;
         writes = new Batch();

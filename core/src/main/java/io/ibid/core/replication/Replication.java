@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #attach} to a store, and seek to the offset that it returns;
  *   <li>pass each record to {@link #read}, write {@link #takeWrites} to the store, and call {@link #applied};
  *   <li>{@link #tick} several times a second;
- *   <li>when there is a {@link #term}, open the database on it; when it has ended, close the database and call {@link #stepDown}.
+ *   <li>when there is a {@link #term}, open the database on it; when it has ended, close the database and call
+ *       {@link #stepDown}.
  * </ol>
  *
  * <p>The clock only times retries and gives up terms. No safety depends on it.
@@ -71,9 +72,11 @@ public final class Replication {
     }
 
     /**
-     * Begins to follow a log that holds the offsets from {@code start} to just before {@code end}. There must be no {@link #term}.
+     * Begins to follow a log that holds the offsets from {@code start} to just before {@code end}. There must be no
+     * {@link #term}.
      *
-     * @param store its position must not lie before {@code start}: such a store has to be replaced by a checkpoint first
+     * @param store its position must not lie before {@code start}: such a store has to be replaced by a checkpoint
+     *     first
      * @return the offset to read first
      * @throws DivergenceException if the store is ahead of the log
      */
@@ -128,12 +131,17 @@ public final class Replication {
         }
     }
 
-    /** Whether to ask the log for its end, and to report the result to {@link #logReaches} or {@link #logIsUnreachable}. */
+    /**
+     * Whether to ask the log for its end, and to report the result to {@link #logReaches} or {@link #logIsUnreachable}.
+     */
     public boolean isIdle() {
         return LOG_IDLE_MS.isReachedBy(clock.monotonicMs() - contactAtMs);
     }
 
-    /** Makes a leader send a barrier, and so give up its term in time. An idle one would keep its devices from their new leader. */
+    /**
+     * Makes a leader send a barrier, and so give up its term in time. An idle one would keep its devices from their new
+     * leader.
+     */
     public void logIsUnreachable() {
         contactAtMs = clock.monotonicMs();
         Term term = liveTerm();
@@ -176,7 +184,10 @@ public final class Replication {
         }
     }
 
-    /** The batch that brings the store up to what has been read; may be empty. No record may be read until {@link #applied}. */
+    /**
+     * The batch that brings the store up to what has been read; may be empty. No record may be read until
+     * {@link #applied}.
+     */
     public Batch takeWrites() {
         return replay().take();
     }

@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One term of a leader: the storage of its database, without the waiting. A batch goes to the log and into an {@link Overlay}, and reaches the
- * replica's store only when it is read back. The store therefore never holds a batch that the log has refused, and a leader that is deposed
- * or killed has nothing to undo.
+ * One term of a leader: the storage of its database, without the waiting. A batch goes to the log and into an
+ * {@link Overlay}, and reaches the replica's store only when it is read back. The store therefore never holds a batch
+ * that the log has refused, and a leader that is deposed or killed has nothing to undo.
  */
 public final class Term {
 
@@ -110,8 +110,8 @@ public final class Term {
     }
 
     /**
-     * Whether the log has confirmed an entry that was sent after the mark was taken, which proves that this was still the latest term then.
-     * Asks for such an entry if there is none.
+     * Whether the log has confirmed an entry that was sent after the mark was taken, which proves that this was still
+     * the latest term then. Asks for such an entry if there is none.
      *
      * @throws IbidException {@code cluster/unavailable} if the term has ended without that proof
      */

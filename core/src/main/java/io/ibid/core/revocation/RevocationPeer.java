@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The revocation protocol with one remote peer. Both sides send a DIGEST of their set. If the digests differ, each sends its IDS, and responds
- * to the other's with the REVOCATIONs that are missing there. Later ones are sent as they are added. Loop only.
+ * The revocation protocol with one remote peer. Both sides send a DIGEST of their set. If the digests differ, each
+ * sends its IDS, and responds to the other's with the REVOCATIONs that are missing there. Later ones are sent as they
+ * are added. Loop only.
  */
 final class RevocationPeer implements SideChannel.Handler {
     private static final int DIGEST = 1;

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The revocations that this peer knows. The set only grows, so two peers agree once each has sent what the other lacks. A revocation takes
- * effect as soon as it is added, and is then stored and passed on. Loop only, unless a method says otherwise.
+ * The revocations that this peer knows. The set only grows, so two peers agree once each has sent what the other lacks.
+ * A revocation takes effect as soon as it is added, and is then stored and passed on. Loop only, unless a method says
+ * otherwise.
  */
 public final class Revocations implements SideChannel, SystemCollection {
     private static final Logger log = Logs.of(Revocations.class);
@@ -78,7 +79,9 @@ public final class Revocations implements SideChannel, SystemCollection {
         }
     }
 
-    /** From now on this server passes added revocations on under this signature, whichever authority has signed them. */
+    /**
+     * From now on this server passes added revocations on under this signature, whichever authority has signed them.
+     */
     public void setSigner(UnaryOperator<byte[]> next) {
         signer = next;
     }
@@ -136,8 +139,8 @@ public final class Revocations implements SideChannel, SystemCollection {
     /**
      * Adds a revocation that this peer's authority has signed.
      *
-     * @param done called with null once it is durable, or with the failure. If only the storage has failed, the revocation is in effect until
-     *     this peer restarts
+     * @param done called with null once it is durable, or with the failure. If only the storage has failed, the
+     *     revocation is in effect until this peer restarts
      */
     public void add(Revocation revocation, Consumer<@Nullable Throwable> done) {
         addAll(List.of(revocation), null, done);

@@ -16,7 +16,10 @@ sealed interface CircuitMessage {
     int CREDIT = 3;
     int CLOSE = 4;
 
-    /** Names the circuit on this link. The side that has dialled the link gives odd numbers to the circuits that it opens. */
+    /**
+     * Names the circuit on this link. The side that has dialled the link gives odd numbers to the circuits that it
+     * opens.
+     */
     long circuit();
 
     /** @param onward the peers after the receiver, up to the destination; empty if the receiver is the destination */

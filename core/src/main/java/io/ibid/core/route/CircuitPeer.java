@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuits on one link. Each side may have a fixed number open, and further ones wait. Every message waits in its leg until the link has
- * capacity, and the legs take turns, so a remote peer that does not read makes nothing grow. Loop only.
+ * The circuits on one link. Each side may have a fixed number open, and further ones wait. Every message waits in its
+ * leg until the link has capacity, and the legs take turns, so a remote peer that does not read makes nothing grow.
+ * Loop only.
  */
 final class CircuitPeer implements SideChannel.Handler {
     private final Circuits circuits;

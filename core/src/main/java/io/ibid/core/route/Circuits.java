@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Byte streams along a path that their origin chooses. A relay splices the circuit's {@link Leg} on one link to its leg on the next, and
- * gives credit only for bytes that it has passed on. When a link is lost, both ends of its circuits are told. Circuits may begin at a server,
- * but never lead to or through one. Loop only.
+ * Byte streams along a path that their origin chooses. A relay splices the circuit's {@link Leg} on one link to its leg
+ * on the next, and gives credit only for bytes that it has passed on. When a link is lost, both ends of its circuits
+ * are told. Circuits may begin at a server, but never lead to or through one. Loop only.
  */
 public final class Circuits implements SideChannel {
     private final PeerKey own;
@@ -47,7 +47,10 @@ public final class Circuits implements SideChannel {
         return peer.link().supportsRouting() ? null : new CircuitEnd(CircuitEnd.Cause.UNSUPPORTED, neighbour);
     }
 
-    /** @param path begins with a neighbour to which there is no {@link #obstacleTo obstacle}, and ends with the destination */
+    /**
+     * @param path begins with a neighbour to which there is no {@link #obstacleTo obstacle}, and ends with the
+     *     destination
+     */
     Leg open(List<PeerKey> path) {
         return Objects.requireNonNull(newestLinkTo(path.getFirst())).open(path.subList(1, path.size()));
     }

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a circuit on one link: a byte stream in each direction, with credit-based flow control. The remote peer gets new credit only for
- * what was {@link #consumed}, so a leg makes this peer hold one window at most. Loop only.
+ * The part of a circuit on one link: a byte stream in each direction, with credit-based flow control. The remote peer
+ * gets new credit only for what was {@link #consumed}, so a leg makes this peer hold one window at most. Loop only.
  */
 final class Leg {
 

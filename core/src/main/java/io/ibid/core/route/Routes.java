@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cheapest route to every peer of one presence graph, over peers that relay circuits. Bellman-Ford finds them, because its rounds bound
- * the number of hops. Immutable.
+ * The cheapest route to every peer of one presence graph, over peers that relay circuits. Bellman-Ford finds them,
+ * because its rounds bound the number of hops. Immutable.
  */
 final class Routes {
     /** A radio link costs more than the longest route over networks. */

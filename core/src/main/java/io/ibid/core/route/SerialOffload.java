@@ -6,7 +6,10 @@ import java.util.Deque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one task at a time, so that a thousand TLS handshakes take one worker and leave the others to sync and statements. Loop only. */
+/**
+ * Runs one task at a time, so that a thousand TLS handshakes take one worker and leave the others to sync and
+ * statements. Loop only.
+ */
 final class SerialOffload implements Offload {
     private record Task(Runnable work, Consumer<@Nullable Throwable> done) {}
 

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Frames with a length prefix, inside TLS, on the last leg of a circuit. TLS runs off the loop, one step at a time. Loop only. */
+/**
+ * Frames with a length prefix, inside TLS, on the last leg of a circuit. TLS runs off the loop, one step at a time.
+ * Loop only.
+ */
 final class TlsStream implements Leg.Listener {
 
     interface Listener {

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An authenticated and encrypted stream of frames between two peers, over any relays. After the TLS handshake the initiator sends its
- * credential. The responder answers with its own, or with the reason for which it rejects the initiator. Each side checks before every later
- * frame that the other's login has neither expired nor been revoked. Loop only.
+ * An authenticated and encrypted stream of frames between two peers, over any relays. After the TLS handshake the
+ * initiator sends its credential. The responder answers with its own, or with the reason for which it rejects the
+ * initiator. Each side checks before every later frame that the other's login has neither expired nor been revoked.
+ * Loop only.
  */
 public final class Tunnel {
     private static final Logger log = Logs.of(Tunnel.class);

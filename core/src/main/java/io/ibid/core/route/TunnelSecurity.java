@@ -3,7 +3,10 @@ package io.ibid.core.route;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 
-/** Mutual TLS for tunnels, which the platform provides. Methods throw {@link io.ibid.core.error.IbidException} with the reason of a failure. */
+/**
+ * Mutual TLS for tunnels, which the platform provides. Methods throw {@link io.ibid.core.error.IbidException} with the
+ * reason of a failure.
+ */
 public interface TunnelSecurity {
 
     /** Off the loop. A session whose handshake succeeds only with the holder of this key. */

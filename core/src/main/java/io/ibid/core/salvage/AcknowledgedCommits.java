@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from the stored acknowledgements whether a lost write was delivered. They are stored lazily, so the newest writes count as undelivered. */
+/**
+ * Tells from the stored acknowledgements whether a lost write was delivered. They are stored lazily, so the newest
+ * writes count as undelivered.
+ */
 final class AcknowledgedCommits implements Rebuild.Delivery {
     private record Receipt(boolean isServer, long commit, SetAsideList refused) {}
 

@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The storage of a device, which has no operator. It salvages its files when it is opened, and again whenever its database asks for that.
- * Only {@code store/corrupt} starts a salvage, so a newer format or a failed read is never taken for damage.
+ * The storage of a device, which has no operator. It salvages its files when it is opened, and again whenever its
+ * database asks for that. Only {@code store/corrupt} starts a salvage, so a newer format or a failed read is never
+ * taken for damage.
  *
- * <p>Confinement as in {@link Storage}. A salvage closes all snapshots, whose reads then fail with {@link SalvageInterruption}.
+ * <p>Confinement as in {@link Storage}. A salvage closes all snapshots, whose reads then fail with
+ * {@link SalvageInterruption}.
  */
 public final class SalvagingStorage implements Storage {
     private static final Logger LOG = Logs.of(SalvagingStorage.class);
@@ -60,7 +62,8 @@ public final class SalvagingStorage implements Storage {
      * Opens or creates the storage, and salvages it if it is damaged. Blocks.
      *
      * @param knownDamage clauses about damage that the platform has found below the store. Any of them forces a salvage
-     * @throws IbidException as {@link StoreFiles#open}; {@code store/backend} also if the store is unusable and its salvage lacks space
+     * @throws IbidException as {@link StoreFiles#open}; {@code store/backend} also if the store is unusable and its
+     *     salvage lacks space
      */
     public static SalvagingStorage open(
             StoreFiles files, StoreSalvage.Surroundings surroundings, List<String> knownDamage) {
@@ -99,10 +102,12 @@ public final class SalvagingStorage implements Storage {
     }
 
     /**
-     * Closes the storage with all its snapshots, salvages it, and opens it again. Holder of the write lock, while no sync is in flight.
+     * Closes the storage with all its snapshots, salvages it, and opens it again. Holder of the write lock, while no
+     * sync is in flight.
      *
      * @param leastCommit the least commit at which a rebuilt store continues
-     * @throws IbidException if the salvage has failed. The storage is then {@linkplain #isOpen open} as before, if that is possible
+     * @throws IbidException if the salvage has failed. The storage is then {@linkplain #isOpen open} as before, if that
+     *     is possible
      */
     public void salvage(long leastCommit) {
         Storage damaged = current;
@@ -143,7 +148,8 @@ public final class SalvagingStorage implements Storage {
     }
 
     /**
-     * Opens a database on this storage. If that meets damage which the opening of the storage has not, salvages and tries once more.
+     * Opens a database on this storage. If that meets damage which the opening of the storage has not, salvages and
+     * tries once more.
      *
      * @param durable this storage, or its cache
      * @param opening leaves no task behind when it fails
@@ -314,7 +320,10 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
-    /** Looks after the files beside the store. A failure costs no write, and the next change of a name or the next opening tries again. */
+    /**
+     * Looks after the files beside the store. A failure costs no write, and the next change of a name or the next
+     * opening tries again.
+     */
     private void tidy(Storage storage) {
         try {
             long nowMs = surroundings.clock().wallMs();

@@ -20,9 +20,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The file {@code names}: a spare copy of the few entries without which a device's intact documents are useless. These are the names of the
- * collections and of the newest actors, the definitions of the indexes, and the users. The store's own entries always count where they
- * exist, so only a change of the users is fsynced: without its author, retained work can never be sent. Stateless.
+ * The file {@code names}: a spare copy of the few entries without which a device's intact documents are useless. These
+ * are the names of the collections and of the newest actors, the definitions of the indexes, and the users. The store's
+ * own entries always count where they exist, so only a change of the users is fsynced: without its author, retained
+ * work can never be sent. Stateless.
  *
  * <p>Layout: a salt, 4 bytes of length, and one sealed block of keys and values, each as a blob.
  */
@@ -151,7 +152,10 @@ public final class SpareNames {
         noteLostChangeOfUser(formerUser, tables, headCommit);
     }
 
-    /** The commit that has changed the user has also hidden the former one's work. So the store stays that user's until the next login repeats it. */
+    /**
+     * The commit that has changed the user has also hidden the former one's work. So the store stays that user's until
+     * the next login repeats it.
+     */
     private static void noteLostChangeOfUser(int formerUser, DamagedTables tables, long headCommit) {
         int user = LoginTable.presentNumber(tables.snapshot());
         if (user != formerUser

@@ -19,8 +19,8 @@ public interface StoreFiles {
     Storage open();
 
     /**
-     * Makes the closed storage readable, and reports to {@link StoreSalvage#damage}. In one atomic step with that, it either writes {@link
-     * StoreSalvage#mark} or has run {@link StoreSalvage#finish}.
+     * Makes the closed storage readable, and reports to {@link StoreSalvage#damage}. In one atomic step with that, it
+     * either writes {@link StoreSalvage#mark} or has run {@link StoreSalvage#finish}.
      */
     void repair(StoreSalvage salvage);
 }

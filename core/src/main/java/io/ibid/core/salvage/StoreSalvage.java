@@ -20,9 +20,9 @@ import io.ibid.core.value.ByteWriter;
 import java.util.List;
 
 /**
- * One salvage of a store. First the engine makes the files readable and fills the {@link #damage} report. Then {@link #finish} makes the
- * tables agree with each other, and lists the losses. Between the two, a {@link #mark} in the store carries the report over a crash.
- * Confined to one thread.
+ * One salvage of a store. First the engine makes the files readable and fills the {@link #damage} report. Then
+ * {@link #finish} makes the tables agree with each other, and lists the losses. Between the two, a {@link #mark} in the
+ * store carries the report over a crash. Confined to one thread.
  */
 public final class StoreSalvage {
     /** What a salvage needs besides the store. */

@@ -7,7 +7,9 @@ import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** Objects of directives that statements can be planned with: a wrong one would make every statement fail from then on. */
+/**
+ * Objects of directives that statements can be planned with: a wrong one would make every statement fail from then on.
+ */
 enum DirectiveObject implements Domain<Value> {
     ONLY;
 

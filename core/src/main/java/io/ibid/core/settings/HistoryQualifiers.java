@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which requests are kept in {@code system:request_history}, {@code dql_request_history_qualifiers}. A request is kept when it meets one
- * of the conditions that are set; without any nothing is kept.
+ * Which requests are kept in {@code system:request_history}, {@code dql_request_history_qualifiers}. A request is kept
+ * when it meets one of the conditions that are set; without any nothing is kept.
  *
  * @param thresholdMs those that took at least so long; negative: not a condition
  * @param error those that failed

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of one open database. Any thread: what is in force is one immutable object, replaced as a whole, so a reader that takes
- * {@link #current} once sees no half of a change.
+ * The parameters of one open database. Any thread: what is in force is one immutable object, replaced as a whole, so a
+ * reader that takes {@link #current} once sees no half of a change.
  */
 public final class Parameters implements Settings {
     private final boolean server;
@@ -34,10 +34,11 @@ public final class Parameters implements Settings {
      * The parameters at the start of a database.
      *
      * @param server whether the standard values of a server count
-     * @param environment the environment's variables; those named {@code DITTO_} and a parameter in capitals are read, as JSON where they
-     *     are JSON, else as text
+     * @param environment the environment's variables; those named {@code DITTO_} and a parameter in capitals are read,
+     *     as JSON where they are JSON, else as text
      * @param configured values by parameter name, in any case; they win over the environment
-     * @throws IbidException {@code validation/invalid} naming the variable or parameter, for an unknown name or an invalid value
+     * @throws IbidException {@code validation/invalid} naming the variable or parameter, for an unknown name or an
+     *     invalid value
      */
     public Parameters(boolean server, Map<String, String> environment, Value.Struct configured) {
         this.server = server;

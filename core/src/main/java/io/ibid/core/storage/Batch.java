@@ -3,7 +3,9 @@ package io.ibid.core.storage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An ordered list of puts and removals that is applied whole or not at all. Owns the arrays it is given. One thread. */
+/**
+ * An ordered list of puts and removals that is applied whole or not at all. Owns the arrays it is given. One thread.
+ */
 public final class Batch {
 
     /** One write of a batch. */
@@ -19,12 +21,13 @@ public final class Batch {
     public record Remove(byte[] key) implements Operation {}
 
     /**
-     * Removes a key, without a trail that a later seek must step over. The caller promises that all its life the key is put only while it
-     * is absent, and removed only by this operation and only while it is present.
+     * Removes a key, without a trail that a later seek must step over. The caller promises that all its life the key is
+     * put only while it is absent, and removed only by this operation and only while it is present.
      *
-     * <p>It is RocksDB's SingleDelete, which meets its one put in a compaction and vanishes with it. When the promise is broken, an older
-     * value may come back to life: after {@code put put}, and likewise after {@code put remove put}. The storage in memory asserts
-     * what it can see of the promise, the one of the simulation all of it.
+     * <p>It is RocksDB's SingleDelete, which meets its one put in a compaction and vanishes with it. When the promise
+     * is broken, an older value may come back to life: after {@code put put}, and likewise after
+     * {@code put remove put}. The storage in memory asserts what it can see of the promise, the one of the simulation
+     * all of it.
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record RemoveOnce(byte[] key) implements Operation {}

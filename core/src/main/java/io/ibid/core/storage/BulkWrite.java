@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One atomic write that may be larger than memory, and that bypasses the journal: each batch becomes a sorted file, and the files join the
- * storage together. It belongs to the holder of the write lock, which writes nothing else until it has committed or closed it.
+ * One atomic write that may be larger than memory, and that bypasses the journal: each batch becomes a sorted file, and
+ * the files join the storage together. It belongs to the holder of the write lock, which writes nothing else until it
+ * has committed or closed it.
  */
 public interface BulkWrite extends AutoCloseable {
 
@@ -15,7 +16,10 @@ public interface BulkWrite extends AutoCloseable {
         return true;
     }
 
-    /** Adds operations behind the earlier ones. No snapshot sees them yet. If this throws, only {@link #close} may follow. */
+    /**
+     * Adds operations behind the earlier ones. No snapshot sees them yet. If this throws, only {@link #close} may
+     * follow.
+     */
     void add(Batch batch);
 
     /** Applies all batches as one {@link Storage#write}, with the same guarantees. Called at most once. */

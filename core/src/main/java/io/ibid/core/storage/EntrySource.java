@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one layer of a store in one direction, tombstones included. The keys that it returns are shared and never change. Confined to one
- * thread.
+ * Reads one layer of a store in one direction, tombstones included. The keys that it returns are shared and never
+ * change. Confined to one thread.
  */
 public interface EntrySource {
 

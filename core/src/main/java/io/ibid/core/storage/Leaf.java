@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Entries in the order of their keys.
  *
- * @param overwritten a bit for each entry: the key was put again while present, so that it may no longer be removed by {@link Batch.RemoveOnce}
+ * @param overwritten a bit for each entry: the key was put again while present, so that it may no longer be removed by
+ *     {@link Batch.RemoveOnce}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Leaf(byte[][] keys, byte[][] values, int overwritten) implements Node {

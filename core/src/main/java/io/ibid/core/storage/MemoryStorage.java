@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A storage in memory: for databases that need not survive their process, and for the simulation.
  *
- * <p>The content is one reference to an immutable {@link Tree}; a batch builds the next tree and swaps the reference, a snapshot keeps
- * it. So snapshots cost nothing, a batch that fails half way leaves no trace, and readers never wait. {@link #sync} only counts: memory
- * is as durable as it gets. Confinement as in {@link Storage}.
+ * <p>The content is one reference to an immutable {@link Tree}; a batch builds the next tree and swaps the reference, a
+ * snapshot keeps it. So snapshots cost nothing, a batch that fails half way leaves no trace, and readers never wait.
+ * {@link #sync} only counts: memory is as durable as it gets. Confinement as in {@link Storage}.
  */
 public final class MemoryStorage implements Storage {
 
@@ -35,7 +35,10 @@ public final class MemoryStorage implements Storage {
         this.root = root;
     }
 
-    /** An independent, open storage with the content of this one. Takes no time and no memory: the content is shared until it changes. */
+    /**
+     * An independent, open storage with the content of this one. Takes no time and no memory: the content is shared
+     * until it changes.
+     */
     public MemoryStorage fork() {
         return new MemoryStorage(root);
     }
@@ -66,7 +69,9 @@ public final class MemoryStorage implements Storage {
         root = next;
     }
 
-    /** RocksDB may bring an older value of the key back to life when the promise is broken; here it is caught at once. */
+    /**
+     * RocksDB may bring an older value of the key back to life when the promise is broken; here it is caught at once.
+     */
     private static @Nullable Node removeOnce(@Nullable Node root, byte[] key) {
         Leaf leaf = Tree.leaf(root, key);
         int at = leaf == null ? -1 : leaf.find(key);

@@ -10,7 +10,9 @@ public interface Snapshot extends AutoCloseable {
     /** The value, or null. The array is the caller's. */
     byte @Nullable [] get(byte[] key);
 
-    /** The values of several keys, in their order, null for what is absent. Backends may be faster here than one by one. */
+    /**
+     * The values of several keys, in their order, null for what is absent. Backends may be faster here than one by one.
+     */
     default List<byte @Nullable []> getAll(List<byte[]> keys) {
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
         for (byte[] key : keys) {
@@ -27,14 +29,14 @@ public interface Snapshot extends AutoCloseable {
     Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse);
 
     /**
-     * Roughly how much lies in {@code from <= key < to}, for choosing between ranges: in a unit of the backend's own, so that it can only be
-     * compared with other ranges of the same snapshot. A few looks, however much it is.
+     * Roughly how much lies in {@code from <= key < to}, for choosing between ranges: in a unit of the backend's own,
+     * so that it can only be compared with other ranges of the same snapshot. A few looks, however much it is.
      */
     long weight(byte[] from, byte[] to);
 
     /**
-     * Tells that only readers which can start again still hold this snapshot. The storage may then give it up when old snapshots keep too
-     * much, and its reads throw {@link SnapshotExpiredException}.
+     * Tells that only readers which can start again still hold this snapshot. The storage may then give it up when old
+     * snapshots keep too much, and its reads throw {@link SnapshotExpiredException}.
      */
     default void allowExpiry() {}
 

@@ -3,7 +3,10 @@ package io.ibid.core.storage;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
-/** The storage has given up an old snapshot to keep its memory or its disk bounded. The same read succeeds on a new snapshot. */
+/**
+ * The storage has given up an old snapshot to keep its memory or its disk bounded. The same read succeeds on a new
+ * snapshot.
+ */
 public final class SnapshotExpiredException extends IbidException {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,10 @@ public final class SortedArrays {
 
     private SortedArrays() {}
 
-    /** Where the key is; when it is absent, {@code -1 -} where it would be. A loop of its own, so that the JVM can inline what it calls. */
+    /**
+     * Where the key is; when it is absent, {@code -1 -} where it would be. A loop of its own, so that the JVM can
+     * inline what it calls.
+     */
     public static int find(byte[][] keys, byte[] key) {
         int low = 0;
         int high = keys.length - 1;

@@ -8,19 +8,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
  *
- * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside writes and
- * reads; snapshots are taken anywhere. All calls may block and may throw {@link IbidException} with
+ * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside
+ * writes and reads; snapshots are taken anywhere. All calls may block and may throw {@link IbidException} with
  * {@code store/backend}.
  *
- * <p>A storage may recover from such a failure, as from a full disk. If it does, the batch of a failed write has had no effect. The batches
- * of a failed sync stay visible, and a later sync returns only once they are durable: it must not rely on repeating the fsync.
+ * <p>A storage may recover from such a failure, as from a full disk. If it does, the batch of a failed write has had no
+ * effect. The batches of a failed sync stay visible, and a later sync returns only once they are durable: it must not
+ * rely on repeating the fsync.
  */
 public interface Storage extends AutoCloseable {
 
     /** A view of everything written so far, durable or not. Cheap; must be closed. */
     Snapshot snapshot();
 
-    /** Applies the batch atomically, in order. Visible to later snapshots at once, durable after a later {@link #sync}. */
+    /**
+     * Applies the batch atomically, in order. Visible to later snapshots at once, durable after a later {@link #sync}.
+     */
     void write(Batch batch);
 
     /**
@@ -33,7 +36,10 @@ public interface Storage extends AutoCloseable {
         return null;
     }
 
-    /** Tells whether more bulk writes are about to follow, so that merging their files should wait. Any thread; does not block. */
+    /**
+     * Tells whether more bulk writes are about to follow, so that merging their files should wait. Any thread; does not
+     * block.
+     */
     default void deferMerges(boolean isDeferred) {}
 
     /** Returns once every batch whose {@link #write} returned before this call is on disk. */
@@ -47,8 +53,8 @@ public interface Storage extends AutoCloseable {
     default void verifyFiles() {}
 
     /**
-     * Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Waits until the request is durable, so
-     * that the next process finishes it after a crash. Any thread but the loop's.
+     * Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Waits until
+     * the request is durable, so that the next process finishes it after a crash. Any thread but the loop's.
      */
     default void erase(List<byte[]> keyPrefixes) {}
 
@@ -62,7 +68,10 @@ public interface Storage extends AutoCloseable {
     /** Sets who is told, on any thread, whenever a read, a write or background work meets damage. */
     default void watchDamage(Consumer<IbidException> listener) {}
 
-    /** A sentence for each place at which opening the storage may have dropped acknowledged writes, such as a torn end of the journal. */
+    /**
+     * A sentence for each place at which opening the storage may have dropped acknowledged writes, such as a torn end
+     * of the journal.
+     */
     default List<String> doubts() {
         return List.of();
     }
@@ -80,7 +89,10 @@ public interface Storage extends AutoCloseable {
         return false;
     }
 
-    /** Roughly the bytes that the data takes on disk, or will once it is flushed, without logs; 0 for a storage without files. Any thread. */
+    /**
+     * Roughly the bytes that the data takes on disk, or will once it is flushed, without logs; 0 for a storage without
+     * files. Any thread.
+     */
     default long sizeBytes() {
         return 0;
     }
@@ -88,7 +100,10 @@ public interface Storage extends AutoCloseable {
     /** How many times {@link #sync} has made a log durable since open, as the backend itself counts it. */
     long syncs();
 
-    /** Closes the snapshots that others still hold, whose reads then fail with {@code store/closed}. Not every wrapper offers this. */
+    /**
+     * Closes the snapshots that others still hold, whose reads then fail with {@code store/closed}. Not every wrapper
+     * offers this.
+     */
     default void closeSnapshots() {
         throw new UnsupportedOperationException(getClass().getName() + " does not track its snapshots");
     }

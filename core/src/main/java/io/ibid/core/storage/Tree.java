@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A persistent (immutable, structure-sharing) map of byte strings, ordered as unsigned bytes.
  *
- * <p>A B-tree (Bayer and McCreight) whose nodes are never changed: an update copies the nodes from the root to the leaf, four of them for half a
- * million entries, and shares everything else with the trees before it. A version of the map is therefore one reference, which is what makes
- * snapshots free and lets a simulation hold thousands of them. Wide nodes, because what takes time is to fetch one from memory.
+ * <p>A B-tree (Bayer and McCreight) whose nodes are never changed: an update copies the nodes from the root to the
+ * leaf, four of them for half a million entries, and shares everything else with the trees before it. A version of the
+ * map is therefore one reference, which is what makes snapshots free and lets a simulation hold thousands of them. Wide
+ * nodes, because what takes time is to fetch one from memory.
  *
  * <p>Null is the empty map.
  */
@@ -15,7 +16,10 @@ final class Tree {
 
     private Tree() {}
 
-    /** A part of the tree; all leaves are equally deep. At most {@link #WIDTH} entries or children wide, and never empty. */
+    /**
+     * A part of the tree; all leaves are equally deep. At most {@link #WIDTH} entries or children wide, and never
+     * empty.
+     */
     sealed interface Node permits Leaf, Branch {
         int WIDTH = 31;
 
@@ -34,7 +38,9 @@ final class Tree {
 
         Node lowerHalf();
 
-        /** The bound between the halves: at most the least key of the upper one, and greater than all of the lower one. */
+        /**
+         * The bound between the halves: at most the least key of the upper one, and greater than all of the lower one.
+         */
         byte[] middle();
 
         Node upperHalf();

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a key range of one version of a {@link Tree}. It remembers its leaf and between which bounds that lies, and finds the next one by the
- * bound. Confined to one thread.
+ * Scans a key range of one version of a {@link Tree}. It remembers its leaf and between which bounds that lies, and
+ * finds the next one by the bound. Confined to one thread.
  */
 final class TreeCursor implements Cursor {
     private final @Nullable Node root;

@@ -29,11 +29,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a store at one commit, with all complete attachments. Written into an empty storage, they make a store that passes the
- * check. The snapshots stay the caller's. One thread.
+ * The entries of a store at one commit, with all complete attachments. Written into an empty storage, they make a store
+ * that passes the check. The snapshots stay the caller's. One thread.
  *
- * <p>Attachment contents arrive without a commit, so the snapshot of the newest commit may lack some. Their rows come from a second, later
- * snapshot.
+ * <p>Attachment contents arrive without a commit, so the snapshot of the newest commit may lack some. Their rows come
+ * from a second, later snapshot.
  */
 public final class Checkpoint {
     /** A location marker that fits no folder. */
@@ -65,12 +65,17 @@ public final class Checkpoint {
         this.commit = Metadata.head(tables).commit();
     }
 
-    /** Makes a store that was loaded from a checkpoint take a new store id when it is first opened, wherever it lies. */
+    /**
+     * Makes a store that was loaded from a checkpoint take a new store id when it is first opened, wherever it lies.
+     */
     public static void markRestored(Batch batch) {
         batch.put(Keys.meta(Keys.PLACE), new ByteWriter(16).text(RESTORED).toByteArray());
     }
 
-    /** The write that makes a replica's store take a new store id when a leader next opens it, as a store of another device does. */
+    /**
+     * The write that makes a replica's store take a new store id when a leader next opens it, as a store of another
+     * device does.
+     */
     public static Batch disown(Snapshot store) {
         Batch batch = new Batch();
         if (Metadata.checkFormat(store)) {
@@ -107,7 +112,10 @@ public final class Checkpoint {
                 (key, value) -> value.ifPresentOrElse(row -> batch.put(key, row), () -> batch.remove(key)));
     }
 
-    /** Gives one namespace of the local state these values in place of the stored ones. The store itself does not change. */
+    /**
+     * Gives one namespace of the local state these values in place of the stored ones. The store itself does not
+     * change.
+     */
     public void replaceLocalState(String namespace, Map<String, Value> values) {
         for (String name : LocalStateTable.list(tables, namespace).keySet()) {
             replacements.put(LocalStateTable.put(namespace, name, null).key(), Optional.empty());
@@ -123,7 +131,10 @@ public final class Checkpoint {
         scan(snapshot, new byte[0], null, visitor);
     }
 
-    /** Visits all entries in the order of their keys. Attachments that are only partly fetched are left out, and so is a replica's log position. */
+    /**
+     * Visits all entries in the order of their keys. Attachments that are only partly fetched are left out, and so is a
+     * replica's log position.
+     */
     public <E extends Exception> void forEachEntry(EntryVisitor<E> visitor) throws E {
         NavigableMap<byte[], Optional<byte[]>> pending = new TreeMap<>(replacements);
         forEachStoredEntry((byte[] key, byte[] value) -> {
@@ -203,7 +214,10 @@ public final class Checkpoint {
         return new ByteWriter(value.length + 8).varint(commit).bytes(value).toByteArray();
     }
 
-    /** Takes a new cursor now and then, because an open one keeps the storage from deleting the files that it has compacted. */
+    /**
+     * Takes a new cursor now and then, because an open one keeps the storage from deleting the files that it has
+     * compacted.
+     */
     private static <E extends Exception> void scan(
             Snapshot snapshot, byte[] from, byte @Nullable [] to, EntryVisitor<E> visitor) throws E {
         byte[] next = from;

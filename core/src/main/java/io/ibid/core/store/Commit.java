@@ -19,8 +19,8 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit: its number, what it touched, and the store before and after. Images of documents are read from the snapshots when
- * a reader asks. Immutable; holds both snapshots until closed.
+ * One commit: its number, what it touched, and the store before and after. Images of documents are read from the
+ * snapshots when a reader asks. Immutable; holds both snapshots until closed.
  */
 public final class Commit implements AutoCloseable {
 
@@ -101,14 +101,18 @@ public final class Commit implements AutoCloseable {
     }
 
     /**
-     * The documents that lack changes of their retained copy, which this commit has dropped. That happens when an evicted id is inserted
-     * again, or comes back for another user. They are not touched, but remote peers must hear of them as of evicted ones.
+     * The documents that lack changes of their retained copy, which this commit has dropped. That happens when an
+     * evicted id is inserted again, or comes back for another user. They are not touched, but remote peers must hear of
+     * them as of evicted ones.
      */
     public List<DocumentKey> behindReleasedCopy() {
         return behindReleasedCopy;
     }
 
-    /** The documents that changed, each once. May be scanned several times while the commit is open; a scan that stops early costs nothing. */
+    /**
+     * The documents that changed, each once. May be scanned several times while the commit is open; a scan that stops
+     * early costs nothing.
+     */
     public Iterable<Touch> touched() {
         return touched != null ? touched : this::readBack;
     }
@@ -159,12 +163,18 @@ public final class Commit implements AutoCloseable {
         };
     }
 
-    /** Of a unit: the documents of which this store knew more than the sender, at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}. */
+    /**
+     * Of a unit: the documents of which this store knew more than the sender, at most
+     * {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}.
+     */
     public List<DocumentKey> repairs() {
         return repairs;
     }
 
-    /** The attachments that documents have begun to refer to. A list that reaches {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete. */
+    /**
+     * The attachments that documents have begun to refer to. A list that reaches
+     * {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete.
+     */
     public List<AttachmentId> newReferences() {
         return newReferences;
     }

@@ -9,7 +9,8 @@ public sealed interface Decided {
     record Committed(Commit commit) implements Decided {}
 
     /**
-     * No document changed and no commit was made; what the decision wrote beside (tokens) and the head it was compared with are durable.
+     * No document changed and no commit was made; what the decision wrote beside (tokens) and the head it was compared
+     * with are durable.
      *
      * @param headCommit the newest commit when it was decided
      */

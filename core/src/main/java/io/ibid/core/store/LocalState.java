@@ -20,10 +20,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small durable map of values by namespace and name, for what a node knows besides documents: API keys, revocations, settings. It is
- * never synced, and no statement reads it. It lives in the store, so backups, salvages and new store ids keep it.
+ * A small durable map of values by namespace and name, for what a node knows besides documents: API keys, revocations,
+ * settings. It is never synced, and no statement reads it. It lives in the store, so backups, salvages and new store
+ * ids keep it.
  *
- * <p>Any thread may read, and sees only durable updates. A read is one lookup or one range scan in the published snapshot.
+ * <p>Any thread may read, and sees only durable updates. A read is one lookup or one range scan in the published
+ * snapshot.
  */
 public final class LocalState {
     /** Puts and removals that take effect together. Of several for one entry, the last counts. One thread. */
@@ -74,8 +76,8 @@ public final class LocalState {
     /**
      * Loop. Writes an update atomically. Updates take effect in the order of these calls.
      *
-     * @param done called on the loop: with null once the update is durable and readable, else with the failure. An update that would grow
-     *     the state beyond its limit fails with {@code validation/invalid}
+     * @param done called on the loop: with null once the update is durable and readable, else with the failure. An
+     *     update that would grow the state beyond its limit fails with {@code validation/invalid}
      */
     public void update(Update update, Consumer<@Nullable Throwable> done) {
         List<SidePut> writes = List.copyOf(update.writes.values());

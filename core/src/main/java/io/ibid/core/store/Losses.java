@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code system:losses}: the durable list of what was lost. A row stays until the app deletes it. Any thread may read. */
+/**
+ * {@code system:losses}: the durable list of what was lost. A row stays until the app deletes it. Any thread may read.
+ */
 public final class Losses implements SystemCollection {
     private final Supplier<Published> published;
     private final Writer writer;
@@ -29,7 +31,10 @@ public final class Losses implements SystemCollection {
         return SystemTarget.LOSSES;
     }
 
-    /** Like {@code system:undelivered}, this shows the work of all users. It omits delivered documents that the present user may not read. */
+    /**
+     * Like {@code system:undelivered}, this shows the work of all users. It omits delivered documents that the present
+     * user may not read.
+     */
     @Override
     public List<Value.Struct> rows() {
         try (Published now = published.get()) {

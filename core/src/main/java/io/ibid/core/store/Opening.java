@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 /**
  * What opening a storage has found or made.
  *
- * <p>A store that is a copy of another, or an old state of itself, continues under a new store id, because its commit numbers would be
- * taken for those that others have seen already. Its remote peers offer it everything anew.
+ * <p>A store that is a copy of another, or an old state of itself, continues under a new store id, because its commit
+ * numbers would be taken for those that others have seen already. Its remote peers offer it everything anew.
  *
  * @param isSettled whether the store has a new mark of its place; else it needs one before it is written
  */

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One database at rest: decided changes go in, commits and snapshots come out.
  *
- * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the write lock, {@link #publish} and {@link #close} to
- * the loop; {@link #published} may be called by anybody. The lock's handover is what makes one holder's writes visible to the next.
+ * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the write lock, {@link #publish} and
+ * {@link #close} to the loop; {@link #published} may be called by anybody. The lock's handover is what makes one
+ * holder's writes visible to the next.
  *
  * <p>After a failed {@link #write} or fsync the store must not be written until {@link #resume} has succeeded.
  */
@@ -79,7 +80,10 @@ public final class Store implements AutoCloseable {
         this.published = opened.acquire();
     }
 
-    /** As {@link #open(Storage, StoreIdentity, Clock, Randomness, long)}, accepting times up to {@link HybridClock#HARD_BOUND_MS} ahead. */
+    /**
+     * As {@link #open(Storage, StoreIdentity, Clock, Randomness, long)}, accepting times up to
+     * {@link HybridClock#HARD_BOUND_MS} ahead.
+     */
     public static Store open(Storage durable, StoreIdentity identity, Clock clock, Randomness randomness) {
         return open(durable, identity, clock, randomness, HybridClock.HARD_BOUND_MS);
     }
@@ -87,11 +91,12 @@ public final class Store implements AutoCloseable {
     /**
      * Opens the store in a storage, or makes a new one in an empty storage. The storage stays the caller's.
      *
-     * <p>With another device key than before, the storage is a copy: it gets a new store id, because two devices must not write as one.
+     * <p>With another device key than before, the storage is a copy: it gets a new store id, because two devices must
+     * not write as one.
      *
      * @param hardBoundMs how far ahead of the wall clock a foreign time may be to be accepted, see {@link HybridClock}
-     * @throws IbidException {@code store/format} when another software or version has written it, {@code validation/invalid} when it
-     *     belongs to another database, {@code store/corrupt} when it cannot be read
+     * @throws IbidException {@code store/format} when another software or version has written it,
+     *     {@code validation/invalid} when it belongs to another database, {@code store/corrupt} when it cannot be read
      */
     public static Store open(
             Storage durable, StoreIdentity identity, Clock clock, Randomness randomness, long hardBoundMs) {
@@ -100,8 +105,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * A storage in front of another, for {@link #open}, that keeps documents and index entries in memory once they were read: for storages
-     * whose reads are slow.
+     * A storage in front of another, for {@link #open}, that keeps documents and index entries in memory once they were
+     * read: for storages whose reads are slow.
      *
      * @param memory the accounts of the database
      */
@@ -118,7 +123,10 @@ public final class Store implements AutoCloseable {
         systemRows.register(collection);
     }
 
-    /** Bounds the memory of writes: a batch gets half of the account's share at most, and a transaction half as much before it spills. */
+    /**
+     * Bounds the memory of writes: a batch gets half of the account's share at most, and a transaction half as much
+     * before it spills.
+     */
     public void limitMemory(MemoryAccount writes, long batchBytesMax, Storage scratch) {
         account = writes;
         long batchBytes = Math.min(batchBytesMax, writes.shareBytes() / 2);
@@ -126,14 +134,17 @@ public final class Store implements AutoCloseable {
         spillTo(scratch, batchBytes / 2);
     }
 
-    /** Changes above this size, in bytes of memory, are written piece by piece from now on ({@code unit_bytes_max}). Holder of the write lock. */
+    /**
+     * Changes above this size, in bytes of memory, are written piece by piece from now on ({@code unit_bytes_max}).
+     * Holder of the write lock.
+     */
     public void limitBatches(long bytes) {
         batchMemory = new WriteMemory(account, bytes);
     }
 
     /**
-     * Lets transactions put what they write into this storage from now on, when it is more than so many bytes. Of all that it holds the
-     * store uses the table {@code W} alone. Holder of the write lock.
+     * Lets transactions put what they write into this storage from now on, when it is more than so many bytes. Of all
+     * that it holds the store uses the table {@code W} alone. Holder of the write lock.
      */
     public void spillTo(Storage scratch, long keptBytesMax) {
         spill = new Spill(scratch, new WriteMemory(account, keptBytesMax));
@@ -185,7 +196,10 @@ public final class Store implements AutoCloseable {
         return unfinished.get();
     }
 
-    /** Runs writes that do not end the open transaction, which therefore keeps what it has spilled. Holder of the write lock. */
+    /**
+     * Runs writes that do not end the open transaction, which therefore keeps what it has spilled. Holder of the write
+     * lock.
+     */
     public <T> T keepingSpill(Supplier<T> writes) {
         Spill kept = spill;
         spill = null;
@@ -201,13 +215,16 @@ public final class Store implements AutoCloseable {
         areWritesCancelled = true;
     }
 
-    /** Whether the last {@link #write} has failed after its change was decided, so that {@link #resume} will finish it. */
+    /**
+     * Whether the last {@link #write} has failed after its change was decided, so that {@link #resume} will finish it.
+     */
     public boolean hasUnfinishedWrite() {
         return unfinished != null;
     }
 
     /**
-     * Tries whether the storage has recovered from a failure, and makes all that was written durable. Holder of the write lock.
+     * Tries whether the storage has recovered from a failure, and makes all that was written durable. Holder of the
+     * write lock.
      *
      * @return as {@link #write}, for an unfinished write; otherwise null
      * @throws IbidException {@code store/backend} while the storage still fails
@@ -223,8 +240,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Continues from what the storage holds after a salvage, and publishes that. On the loop, by the holder of the write lock, once every
-     * earlier write is published or has failed.
+     * Continues from what the storage holds after a salvage, and publishes that. On the loop, by the holder of the
+     * write lock, once every earlier write is published or has failed.
      */
     public void reload() {
         storage.dropCache();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content the attachment, if the kind is {@link Kind#CONTENT}
  * @param isHidden whether statements cannot see the work
- * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, {@link #CONTENT_DAMAGED}, or the label of a remote peer's refusal
+ * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, {@link #CONTENT_DAMAGED}, or the label
+ *     of a remote peer's refusal
  * @param userId the login of its author; null if there was none
  */
 public record Undelivered(

@@ -20,7 +20,10 @@ public interface Writer {
      */
     default void reserveSpace(long bytes) {}
 
-    /** As {@link #submit}, for the rows of an attachment's content. These writes keep their order, but may overtake an open transaction. */
+    /**
+     * As {@link #submit}, for the rows of an attachment's content. These writes keep their order, but may overtake an
+     * open transaction.
+     */
     default void submitContent(Decision decision, Consumer<Decided> done) {
         submit(decision, done);
     }

@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The entry point of sync for one database. It assembles the parts and forwards the database's commits and settings to them; the parts
- * make the decisions. Loop only, except where a method says otherwise.
+ * The entry point of sync for one database. It assembles the parts and forwards the database's commits and settings to
+ * them; the parts make the decisions. Loop only, except where a method says otherwise.
  */
 public final class SyncEngine {
     private static final Logger log = Logs.of(SyncEngine.class);
@@ -129,19 +129,24 @@ public final class SyncEngine {
         sessions.addSideChannel(channel);
     }
 
-    /** For the simulator, before {@link #start}: passes the messages and writes of all sessions through the interceptor. */
+    /**
+     * For the simulator, before {@link #start}: passes the messages and writes of all sessions through the interceptor.
+     */
     public void intercept(Interceptor faults) {
         sessions.setInterceptor(faults);
     }
 
-    /** For the simulator: asserts at each commit that it does not concern the sessions that skip it. This visits every session. */
+    /**
+     * For the simulator: asserts at each commit that it does not concern the sessions that skip it. This visits every
+     * session.
+     */
     public void verifySkippedSessions() {
         sessions.dispatcher().verifySkippedSessions();
     }
 
     /**
-     * Makes this server a regional one, before {@link #start}. The peers that it dials are its upstream: it syncs with them as a device does,
-     * by its subscriptions, and answers for delivering its own devices' changes to them.
+     * Makes this server a regional one, before {@link #start}. The peers that it dials are its upstream: it syncs with
+     * them as a device does, by its subscriptions, and answers for delivering its own devices' changes to them.
      */
     public void actAsRegionalServer() {
         host.access().setRegional();
@@ -197,7 +202,10 @@ public final class SyncEngine {
         interestListener = listener;
     }
 
-    /** Sets the longest delay between two dials of an unreachable address; 0 restores the default. See {@link ReconnectBackoff}. */
+    /**
+     * Sets the longest delay between two dials of an unreachable address; 0 restores the default. See
+     * {@link ReconnectBackoff}.
+     */
     public void setRetryIntervalMs(long intervalMs) {
         sessions.setRetryIntervalMs(intervalMs);
     }
@@ -347,7 +355,10 @@ public final class SyncEngine {
         host.deliveries().expire(retentionMs);
     }
 
-    /** Expires a remote peer now, if it is known. Returns false and does nothing while it has a session, or a unit of it is being applied. */
+    /**
+     * Expires a remote peer now, if it is known. Returns false and does nothing while it has a session, or a unit of it
+     * is being applied.
+     */
     public boolean tryExpirePeer(PeerKey key) {
         PeerProgress peer = host.peers().find(key);
         if (peer == null) {

@@ -1,8 +1,9 @@
 package io.ibid.core.threshold;
 
 /**
- * A rule of the design that the simulator or a test removes on purpose, to prove that the oracles notice (docs/internals/verification.md).
- * The line that applies the rule asks {@link #isOn}, which reads the {@link Tuning} in force. Any thread.
+ * A rule of the design that the simulator or a test removes on purpose, to prove that the oracles notice
+ * (docs/internals/verification.md). The line that applies the rule asks {@link #isOn}, which reads the {@link Tuning}
+ * in force. Any thread.
  */
 public enum Ablation {
     /** Every rule is in place, as it always is in production. */

@@ -91,7 +91,10 @@ public enum ChannelThreshold implements Threshold {
     PRESENCE_BATCH_MS(Range.tunable(100, 1, 20)),
     /** The least time between two records that a peer signs about itself. */
     PRESENCE_OWN_INTERVAL_MS(Range.tunable(1_000, 20, 200)),
-    /** The size from which a frame of presence takes no further record, and a link that has not sent as much no further frame. */
+    /**
+     * The size from which a frame of presence takes no further record, and a link that has not sent as much no further
+     * frame.
+     */
     PRESENCE_FRAME_BYTES(Range.tunable(16 << 10, 16, 512)),
     /** Records whose signatures are verified in one task. */
     PRESENCE_VERIFIED_RECORDS(Range.tunable(64, 1, 3)),

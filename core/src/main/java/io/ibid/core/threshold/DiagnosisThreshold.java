@@ -12,7 +12,10 @@ public enum DiagnosisThreshold implements Threshold {
     FINDINGS_PER_CAUSE(Range.limit(10)),
     /** Time after the start of sync for which it is normal to have discovered nobody. */
     FIRST_SEARCH_MS(Range.limit(5_000)),
-    /** Time for which {@code doctor} waits for connections that are still being made. It is longer than the connect timeout. */
+    /**
+     * Time for which {@code doctor} waits for connections that are still being made. It is longer than the connect
+     * timeout.
+     */
     DOCTOR_PATIENCE_MS(Range.limit(15_000)),
     /** Time after which {@code doctor} gives up on a peer that does not respond. */
     DOCTOR_TIMEOUT_MS(Range.limit(45_000));

@@ -8,7 +8,9 @@ public enum DiskThreshold implements Threshold {
     /** The journal moves on to another file at this size, or at half a memtable if that is less. */
     JOURNAL_FILE_BYTES(Range.tunable(32 << 20, 16 << 10, 128 << 10)),
 
-    /** A journal file that one large commit has stretched beyond this multiple of its size is deleted instead of reused. */
+    /**
+     * A journal file that one large commit has stretched beyond this multiple of its size is deleted instead of reused.
+     */
     JOURNAL_OVERSIZE_FACTOR(Range.tunable(2, 1, 2)),
 
     /** With this many journal files a write waits for a memtable flush, which bounds the replay after a crash. */
@@ -20,7 +22,9 @@ public enum DiskThreshold implements Threshold {
     /** A memtable is flushed at this size, or at that of the profile if that is less. */
     MEMTABLE_BYTES(Range.tunable(64 << 20, 128 << 10, 512 << 10)),
 
-    /** A memtable with this many removals is flushed, because a scan steps over each of them and an SST file drops most. */
+    /**
+     * A memtable with this many removals is flushed, because a scan steps over each of them and an SST file drops most.
+     */
     MEMTABLE_REMOVALS(Range.tunable(65_536, 20, 500)),
 
     /** The removals in the memtable are counted whenever this much was written. */
@@ -61,7 +65,10 @@ public enum DiskThreshold implements Threshold {
     /** A check stops after this many findings, and a salvage prints no more lines; its report file has them all. */
     CHECK_FINDINGS(Range.limit(1_000)),
 
-    /** A device reads every block of a store up to this size when it opens it. A larger one is salvaged when it meets the damage. */
+    /**
+     * A device reads every block of a store up to this size when it opens it. A larger one is salvaged when it meets
+     * the damage.
+     */
     VERIFIED_STORE_BYTES(Range.tunable(2 << 20, 0, 16 << 10)),
     /** The most that the copies of a store's damaged files take together. */
     KEPT_DAMAGE_BYTES(Range.limit(64 << 20)),

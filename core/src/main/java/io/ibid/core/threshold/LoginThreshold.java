@@ -10,13 +10,19 @@ public enum LoginThreshold implements Threshold {
     LOGIN_REVOCATIONS_BYTES(Range.limit(256 << 10)),
     /** Used challenges that are remembered until they expire; beyond it the oldest is dropped. */
     LOGIN_USED_CHALLENGES(Range.limit(100_000)),
-    /** Devices whose latest login a server remembers, to count those that a revocation matches although they have never synced. */
+    /**
+     * Devices whose latest login a server remembers, to count those that a revocation matches although they have never
+     * synced.
+     */
     RECENT_LOGINS(Range.limit(10_000)),
     /** Time from the use of an API key until it is stored, together with all other uses. */
     KEY_USE_SAVE_MS(Range.limit(60_000)),
     /** Time for which a stopping server waits until the last uses of keys are stored. */
     KEY_USE_CLOSE_MS(Range.limit(5_000)),
-    /** Size of a database's device tokens that are kept after an HTTP request, so that the next one need not verify them again. */
+    /**
+     * Size of a database's device tokens that are kept after an HTTP request, so that the next one need not verify them
+     * again.
+     */
     VERIFIED_TOKENS_BYTES(Range.tunable(1 << 20, 0, 2_048)),
 
     /** Providers that one database has of its own. */

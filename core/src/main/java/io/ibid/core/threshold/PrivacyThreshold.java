@@ -2,7 +2,10 @@ package io.ibid.core.threshold;
 
 /** Thresholds of what a peer remembers from one TLS handshake for the next. */
 public enum PrivacyThreshold implements Threshold {
-    /** Peers of releases up to 0.2.0 that have proved the shared key and have yet to dial again; beyond it the oldest must prove it anew. */
+    /**
+     * Peers of releases up to 0.2.0 that have proved the shared key and have yet to dial again; beyond it the oldest
+     * must prove it anew.
+     */
     EXPECTED_DIALLERS(Range.limit(16_384)),
     /** Time for such a peer to dial again. It exceeds the longest backoff of those releases. */
     EXPECTED_DIALLER_MS(Range.limit(600_000)),

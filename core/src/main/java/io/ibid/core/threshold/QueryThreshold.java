@@ -38,7 +38,9 @@ public enum QueryThreshold implements Threshold {
     /** Such a sort keeps this much of each key; it reads documents again to order keys that agree so far. */
     INDEX_SORT_KEY_BYTES(Range.tunable(128, 1, 8)),
 
-    /** Beyond this size a sort or DISTINCT keeps ids instead of documents, even if the statement has memory to spare. */
+    /**
+     * Beyond this size a sort or DISTINCT keeps ids instead of documents, even if the statement has memory to spare.
+     */
     SORT_DOCUMENT_BYTES(Range.tunable(64 << 20, 0, 2_000)),
 
     /** A statement with a longer text is not cached. */
@@ -95,7 +97,10 @@ public enum QueryThreshold implements Threshold {
     /** A condition with more alternatives is tested against every changed document instead of being indexed. */
     CONDITION_CRITERIA(Range.tunable(1_024, 1, 3)),
 
-    /** The planner tries a union of index scans for this many OR conditions; a join that only a later one serves is refused. */
+    /**
+     * The planner tries a union of index scans for this many OR conditions; a join that only a later one serves is
+     * refused.
+     */
     PLANNED_UNIONS(Range.limit(16)),
 
     /** More spans of an index are sorted rather than merged, because a merge holds them all open. */
@@ -134,7 +139,9 @@ public enum QueryThreshold implements Threshold {
     /** A longer LIKE pattern is invalid: over long strings it would take seconds. */
     LIKE_PATTERN_CHARS(Range.limit(4_096)),
 
-    /** A regular expression with more instructions is invalid: matching takes up to this many steps for each character. */
+    /**
+     * A regular expression with more instructions is invalid: matching takes up to this many steps for each character.
+     */
     REGEX_INSTRUCTIONS(Range.limit(1_000)),
 
     /** A legacy query that is nested deeper, or has a path with more steps, is refused. */
@@ -155,7 +162,10 @@ public enum QueryThreshold implements Threshold {
     /** A document id that is longer in canonical CBOR is refused. */
     DOCUMENT_ID_BYTES(Range.limit(4_096)),
 
-    /** ADVISE judges indexes by this many documents, or fewer if they would take more than a quarter of the statement's memory. */
+    /**
+     * ADVISE judges indexes by this many documents, or fewer if they would take more than a quarter of the statement's
+     * memory.
+     */
     ADVISE_SAMPLE_DOCUMENTS(Range.limit(1_000)),
 
     /** A larger array or object in an expression must fit into the statement's memory. */

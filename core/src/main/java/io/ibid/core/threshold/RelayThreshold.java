@@ -4,7 +4,9 @@ package io.ibid.core.threshold;
 public enum RelayThreshold implements Threshold {
     /** Versions that share one signature; at most 256. */
     SIGNED_BATCH_VERSIONS(Range.limit(64)),
-    /** Signed versions that a server remembers; beyond it the least recently sent one is signed again when it is needed. */
+    /**
+     * Signed versions that a server remembers; beyond it the least recently sent one is signed again when it is needed.
+     */
     CACHED_SIGNED_VERSIONS(Range.limit(131_072)),
     /** Verified batches that a receiver remembers; at this number it discards them all. */
     CACHED_VERIFIED_BATCHES(Range.limit(32_768)),

@@ -2,11 +2,16 @@ package io.ibid.core.threshold;
 
 /** Thresholds of the log through which the servers of a cluster replicate a database. */
 public enum ReplicationThreshold implements Threshold {
-    /** Payload of one record. Batches of this size are sent without waiting for an fsync. Kafka accepts 1 MB by default. */
+    /**
+     * Payload of one record. Batches of this size are sent without waiting for an fsync. Kafka accepts 1 MB by default.
+     */
     LOG_FRAGMENT_BYTES(Range.tunable(512 << 10, 100, 2_000)),
     /** Batches that the log has not confirmed, at which a leader's next write waits. */
     LOG_UNCONFIRMED_BYTES(Range.tunable(16 << 20, 500, 20_000)),
-    /** Largest change that a leader writes as one batch, because it holds several copies of it. A larger one is written in parts. */
+    /**
+     * Largest change that a leader writes as one batch, because it holds several copies of it. A larger one is written
+     * in parts.
+     */
     LOG_BATCH_BYTES(Range.limit(16 << 20)),
     /** Time after which a batch is sent although nobody waits for it. */
     LOG_LINGER_MS(Range.tunable(100, 1, 20)),

@@ -1,8 +1,14 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of the radio scheduler, which decides when a radio scans, and which of the devices that it hears may be dialed. */
+/**
+ * Thresholds of the radio scheduler, which decides when a radio scans, and which of the devices that it hears may be
+ * dialed.
+ */
 public enum ScanThreshold implements Threshold {
-    /** Devices that are remembered. A further one replaces the one that has been unheard for longest, unless that is in range. */
+    /**
+     * Devices that are remembered. A further one replaces the one that has been unheard for longest, unless that is in
+     * range.
+     */
     HEARD_DEVICES(Range.limit(256)),
     /** Radio addresses of one device that are remembered because their dials have failed. */
     FAILED_HANDLES(Range.limit(16)),
@@ -10,7 +16,10 @@ public enum ScanThreshold implements Threshold {
     UNHEARD_MS(Range.limit(10_000)),
     /** The time for which a device that is out of range is remembered, for a diagnosis. */
     OUT_OF_RANGE_MS(Range.limit(600_000)),
-    /** The absence up to which a returning device is no news. One that alternates between credentials is unheard for so long. */
+    /**
+     * The absence up to which a returning device is no news. One that alternates between credentials is unheard for so
+     * long.
+     */
     FLICKER_MS(Range.limit(60_000)),
     /** The age up to which a sighting justifies a dial. In a low-power scan, ten times as much justifies a search. */
     FRESH_SIGHTING_MS(Range.limit(3_000)),

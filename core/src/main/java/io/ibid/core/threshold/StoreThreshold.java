@@ -23,11 +23,15 @@ public enum StoreThreshold implements Threshold {
     /** From this many actors on, the store avoids becoming another author of a document. */
     CROWDED_DOCUMENT_ACTORS(Range.limit(32)),
     /**
-     * An opening adds no actor to a document once the author's actors there, multiplied by all of its actors, reach this. So a sole writer
-     * adds 128 actors and each of ten adds 41, and a version vector grows only with the square root of its writers.
+     * An opening adds no actor to a document once the author's actors there, multiplied by all of its actors, reach
+     * this. So a sole writer adds 128 actors and each of ten adds 41, and a version vector grows only with the square
+     * root of its writers.
      */
     OWN_ACTORS_TIMES_ALL(Range.limit(128 * 128)),
-    /** A server whose wall clock gains more than this on its monotonic clock may have resumed from a snapshot, and takes new actors. */
+    /**
+     * A server whose wall clock gains more than this on its monotonic clock may have resumed from a snapshot, and takes
+     * new actors.
+     */
     SUSPENSION_MS(Range.limit(2_000)),
     /** With more actors in memory, each write moves half as many into the archive on disk. */
     RESIDENT_ACTORS(Range.tunable(4_096, 2, 8)),
@@ -40,7 +44,10 @@ public enum StoreThreshold implements Threshold {
 
     /** A transaction spills its writes to disk above this size, or earlier if memory is short. */
     PENDING_WRITE_BYTES(Range.tunable(256 << 20, 500, 20_000)),
-    /** A transaction or a batch keeps this much without asking the memory budget, so that small writes always go through. */
+    /**
+     * A transaction or a batch keeps this much without asking the memory budget, so that small writes always go
+     * through.
+     */
     UNRESERVED_WRITE_BYTES(Range.tunable(64 << 10, 100, 4_000)),
     /** A larger encoding buffer is dropped after use instead of being kept for the next document. */
     REUSED_RECORD_BUFFER_BYTES(Range.tunable(256 << 10, 100, 4_000)),
@@ -85,7 +92,9 @@ public enum StoreThreshold implements Threshold {
 
     /** The most keys of an index. */
     INDEX_KEYS(Range.limit(16)),
-    /** A document whose type variants combine in more ways gets one loose index entry; stored entries depend on this. */
+    /**
+     * A document whose type variants combine in more ways gets one loose index entry; stored entries depend on this.
+     */
     INDEX_VARIANT_COMBINATIONS(Range.limit(16)),
     /** How many documents one step of an index build reads, and how many entries one step of a drop removes. */
     INDEX_STEP_DOCUMENTS(Range.tunable(500, 1, 8)),
@@ -96,15 +105,24 @@ public enum StoreThreshold implements Threshold {
 
     /** How long after opening the store first purges expired tombstones. */
     FIRST_PURGE_MS(Range.tunable(60_000, 200, 5_000)),
-    /** How long after a deletion the store recognizes stale copies of the document, although it has purged the tombstone. */
+    /**
+     * How long after a deletion the store recognizes stale copies of the document, although it has purged the
+     * tombstone.
+     */
     PURGE_RECORD_MS(Range.limit(2 * 365 * 24 * 3_600_000L)),
     /** How many commits of its chain a small peer keeps; it rejects older resume tokens. */
     KEPT_CHAIN_COMMITS(Range.tunable(65_536, 1, 100)),
     /** How many documents that the device may no longer have are evicted in one commit. */
     FORBIDDEN_EVICTION_DOCUMENTS(Range.tunable(1_000, 1, 4)),
-    /** The most that a device stores of its former logins' write permissions. Beyond it, they count as having permitted everything. */
+    /**
+     * The most that a device stores of its former logins' write permissions. Beyond it, they count as having permitted
+     * everything.
+     */
     FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
-    /** The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another reason. */
+    /**
+     * The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another
+     * reason.
+     */
     UNDELIVERED_ROWS(Range.limit(20_000)),
     /** How many evicted documents a store remembers having delivered to a server. */
     DELIVERED_EVICTION_DOCUMENTS(Range.limit(20_000)),
@@ -121,7 +139,10 @@ public enum StoreThreshold implements Threshold {
 
     /** How far a foreign time may be ahead of the wall clock for the hybrid clock to adopt it. */
     CLOCK_ADOPTED_AHEAD_MS(Range.limit(5 * 60_000)),
-    /** How far one of this store's own times may be ahead of the wall clock before it counts as the work of a wrong clock. */
+    /**
+     * How far one of this store's own times may be ahead of the wall clock before it counts as the work of a wrong
+     * clock.
+     */
     CLOCK_MISDATED_AHEAD_MS(Range.limit(10 * 60_000)),
     /** How far the wall clock may be ahead of all that remote peers have shown before nothing expires by it. */
     CLOCK_DOUBTED_AHEAD_MS(Range.limit(550 * 24 * 3_600_000L)),

@@ -1,6 +1,9 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw from. */
+/**
+ * Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw
+ * from.
+ */
 public enum SyncThreshold implements Threshold {
     // ---- dialing and penalties
 
@@ -24,7 +27,10 @@ public enum SyncThreshold implements Threshold {
     PENALIZED_PEERS(Range.limit(1_000)),
     /** The least time between two changes of the store id that remote peers cause. */
     STORE_RENEWAL_PAUSE_MS(Range.limit(3_600_000)),
-    /** How long a receiver holds changes that its disk rejects, and how long a sender stays away whose unit is too large to stage. */
+    /**
+     * How long a receiver holds changes that its disk rejects, and how long a sender stays away whose unit is too large
+     * to stage.
+     */
     STORAGE_BACKOFF_MS(Range.tunable(30_000, 2_000, 4_000)),
 
     // ---- sessions
@@ -37,7 +43,10 @@ public enum SyncThreshold implements Threshold {
     KEEPALIVE_SESSIONS(Range.limit(2_000)),
     /** The silence after which a link counts as dead. */
     KEEPALIVE_TIMEOUT_MS(Range.limit(12_000)),
-    /** The time between the ticks of an idle link of a peer in the background. Proxies commonly close a connection after a silent minute. */
+    /**
+     * The time between the ticks of an idle link of a peer in the background. Proxies commonly close a connection after
+     * a silent minute.
+     */
     BACKGROUND_TICK_MS(Range.limit(50_000)),
 
     /** The size from which a frame is sent without waiting for further messages. */
@@ -53,11 +62,17 @@ public enum SyncThreshold implements Threshold {
     FRAME_BYTES(Range.limit(1 << 20)),
     /** The largest change of one document; it may span many frames. */
     ENTRY_BYTES(Range.limit(16 << 20)),
-    /** The most actors of a version vector in a message, and in an entry for a peer that does not announce large vectors. */
+    /**
+     * The most actors of a version vector in a message, and in an entry for a peer that does not announce large
+     * vectors.
+     */
     SMALL_VECTOR_ACTORS(Range.limit(4_096)),
     /** The most dots of an entry for a peer that does not announce large vectors. */
     SMALL_ENTRY_DOTS(Range.limit(65_536)),
-    /** The size of the list of documents that do not sync with one remote peer in one direction; it must fit one message. */
+    /**
+     * The size of the list of documents that do not sync with one remote peer in one direction; it must fit one
+     * message.
+     */
     SET_ASIDE_BYTES(Range.limit(256 << 10)),
     /** Items of one list in a message. */
     LIST_ITEMS(Range.tunable(10_000, 16, 24)),
@@ -77,7 +92,10 @@ public enum SyncThreshold implements Threshold {
     INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
     /** Documents that one HELD request asks about. */
     HELD_CANDIDATES(Range.tunable(10_000, 1, 8)),
-    /** Likewise the first request, unless the last session has delivered everything. Each further one may be twice as long. */
+    /**
+     * Likewise the first request, unless the last session has delivered everything. Each further one may be twice as
+     * long.
+     */
     FIRST_HELD_CANDIDATES(Range.tunable(256, 1, 4)),
     /** Members of the filter that answers HELD; with more the sender lists its candidates. */
     HELD_FILTER_ITEMS(Range.tunable(64_000, 1, 8)),
@@ -113,7 +131,9 @@ public enum SyncThreshold implements Threshold {
     LINK_QUEUE_BYTES(Range.tunable(256 << 10, 200, 4_000)),
     /** The bytes of a unit that the live lane sends without pacing. A link's profile may allow fewer. */
     UNPACED_BYTES(Range.tunable(64 << 10, 1, 2_000)),
-    /** The queueing delay that backfills and attachments may cause; on a link with a longer round trip, that round trip. */
+    /**
+     * The queueing delay that backfills and attachments may cause; on a link with a longer round trip, that round trip.
+     */
     PACING_DELAY_MS(Range.tunable(20, 1, 8)),
     /** The age from which the round trip of an empty link is measured again. */
     PACING_REMEASURE_MS(Range.tunable(10_000, 5, 200)),
@@ -121,19 +141,33 @@ public enum SyncThreshold implements Threshold {
     IDLE_DICTIONARY_MS(Range.tunable(10_000, 0, 1_000)),
     /** The largest buffer that an empty lane keeps. */
     LANE_BUFFER_BYTES(Range.tunable(64 << 10, 0, 200)),
-    /** Sessions beyond which a commit reaches only those that it concerns, and empty units wait for the keepalive timer. */
+    /**
+     * Sessions beyond which a commit reaches only those that it concerns, and empty units wait for the keepalive timer.
+     */
     CROWD_SESSIONS(Range.tunable(16, 0, 1)),
-    /** Tests of conditions that may find the sessions that a commit concerns. A commit that needs more reaches all sessions. */
+    /**
+     * Tests of conditions that may find the sessions that a commit concerns. A commit that needs more reaches all
+     * sessions.
+     */
     DISPATCH_TESTS(Range.tunable(65_536, 1, 200)),
     /** Entries of the change index that are kept in memory for senders that are up to date. */
     RECENT_CHANGES(Range.tunable(64, 1, 4)),
-    /** Changes whose commits are remembered, at 12 bytes each, for the case that one is refused. Then the older half is dropped. */
+    /**
+     * Changes whose commits are remembered, at 12 bytes each, for the case that one is refused. Then the older half is
+     * dropped.
+     */
     CHANGE_HISTORY_ENTRIES(Range.tunable(32_768, 2, 16)),
-    /** Ids up to which the documents of subscriptions by {@code _id} are looked up, instead of scanning their collection's changes. */
+    /**
+     * Ids up to which the documents of subscriptions by {@code _id} are looked up, instead of scanning their
+     * collection's changes.
+     */
     PINNED_IDS(Range.tunable(16, 0, 1)),
     /** Documents of a collection beyond which a backfill from nothing uses secondary indexes. */
     INDEXED_BACKFILL_DOCUMENTS(Range.tunable(1_000, 0, 2)),
-    /** Documents that one backfill finds by secondary indexes, at about 150 bytes each; with more it scans the collection. */
+    /**
+     * Documents that one backfill finds by secondary indexes, at about 150 bytes each; with more it scans the
+     * collection.
+     */
     SHORTLIST_DOCUMENTS(Range.tunable(32_768, 1, 16)),
     /** Entries of the change index that a sender reads before it yields the loop. */
     CHANGE_SCAN_ENTRIES(Range.tunable(1_000, 1, 8)),
@@ -141,9 +175,15 @@ public enum SyncThreshold implements Threshold {
     BACKLOG_STEP_DOCUMENTS(Range.tunable(64, 1, 4)),
     /** Commits that may wait to be matched against subscriptions; each holds a snapshot. */
     BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
-    /** Documents that a lane remembers by name: those that left a query, those that entered one, and those sent out of turn, each. */
+    /**
+     * Documents that a lane remembers by name: those that left a query, those that entered one, and those sent out of
+     * turn, each.
+     */
     TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
-    /** The size beyond which a lane remembers that it has sent a document, and sends only its further changes in the same unit. */
+    /**
+     * The size beyond which a lane remembers that it has sent a document, and sends only its further changes in the
+     * same unit.
+     */
     TRACKED_DOCUMENT_BYTES(Range.tunable(16 << 10, 0, 200)),
     /** The entries that a lane holds back to compare them with a run that the receiver has staged. */
     COMPARED_RUN_BYTES(Range.tunable(8 << 20, 500, 8_000)),
@@ -152,7 +192,10 @@ public enum SyncThreshold implements Threshold {
     FIRST_REPAIRS(Range.tunable(64, 1, 4)),
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
-    /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
+    /**
+     * With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the
+     * session.
+     */
     QUEUED_EVICTIONS(Range.limit(100_000)),
     /** Requests for the same document in one unit that end the session. */
     NEEDS_PER_DOCUMENT(Range.limit(8)),
@@ -175,13 +218,19 @@ public enum SyncThreshold implements Threshold {
     RESUME_EVICTIONS(Range.tunable(10_000, 0, 4)),
     /** The size of one list of those evictions. The next follows when a CUT has confirmed it. */
     EVICTION_PAGE_BYTES(Range.tunable(4 << 10, 20, 400)),
-    /** With more reported evictions that no CUT has confirmed, the receiver restarts the session. Senders accept twice as many. */
+    /**
+     * With more reported evictions that no CUT has confirmed, the receiver restarts the session. Senders accept twice
+     * as many.
+     */
     UNCONFIRMED_EVICTIONS(Range.tunable(50_000, 0, 6)),
     /** The largest unit that shares the write lock with other writes, in a database with many sessions. */
     SHARED_UNIT_BYTES(Range.tunable(16 << 10, 20, 200)),
     /** Senders whose newest resume token is kept in memory. */
     CACHED_TOKENS(Range.limit(1_000)),
-    /** The least size at which a lane begins another segment. An interrupted transfer sends a segment again if one of its documents has changed. */
+    /**
+     * The least size at which a lane begins another segment. An interrupted transfer sends a segment again if one of
+     * its documents has changed.
+     */
     SEGMENT_BYTES(Range.tunable(16 << 10, 1, 400)),
     /** Segments of interrupted sessions that one STAGED names. */
     REUSABLE_SEGMENTS(Range.tunable(2_048, 4, 64)),

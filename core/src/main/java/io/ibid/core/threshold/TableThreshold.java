@@ -1,6 +1,9 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of the store of sorted files. It also follows those of {@link DiskThreshold} for the journal, memtables and dead data. */
+/**
+ * Thresholds of the store of sorted files. It also follows those of {@link DiskThreshold} for the journal, memtables
+ * and dead data.
+ */
 public enum TableThreshold implements Threshold {
     /** A data block ends before the entry that would take it beyond this size. */
     TABLE_BLOCK_BYTES(Range.tunable(4 << 10, 64, 1 << 10)),
@@ -29,7 +32,10 @@ public enum TableThreshold implements Threshold {
     /** With more unmerged runs than this, a writer merges before it adds another. */
     MERGE_BACKLOG_RUNS(Range.tunable(24, 4, 12)),
 
-    /** Closing a store spends at most this many merge steps on reclaiming and erasing, and leaves the rest to the next process. */
+    /**
+     * Closing a store spends at most this many merge steps on reclaiming and erasing, and leaves the rest to the next
+     * process.
+     */
     MERGE_STEPS_AT_CLOSE(Range.tunable(256, 2, 64));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs

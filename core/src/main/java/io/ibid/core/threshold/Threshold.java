@@ -7,8 +7,8 @@ package io.ibid.core.threshold;
  */
 public interface Threshold {
     /**
-     * The value of a threshold in production, and the range from which tests draw a tiny one. A threshold whose tiny range is just
-     * its production value is never drawn.
+     * The value of a threshold in production, and the range from which tests draw a tiny one. A threshold whose tiny
+     * range is just its production value is never drawn.
      */
     record Range(long production, long tinyMin, long tinyMax) {
         public Range {
@@ -18,12 +18,17 @@ public interface Threshold {
             }
         }
 
-        /** For a threshold that changes how the work is done, but no result: any workload must pass with a tiny value. */
+        /**
+         * For a threshold that changes how the work is done, but no result: any workload must pass with a tiny value.
+         */
         public static Range tunable(long production, long tinyMin, long tinyMax) {
             return new Range(production, tinyMin, tinyMax);
         }
 
-        /** For a threshold that users or other peers can observe, such as a refusal: only a test that expects it changes it. */
+        /**
+         * For a threshold that users or other peers can observe, such as a refusal: only a test that expects it changes
+         * it.
+         */
         public static Range limit(long production) {
             return new Range(production, production, production);
         }
@@ -33,7 +38,10 @@ public interface Threshold {
 
     Range range();
 
-    /** The value in force. It counts for neither side, so use it for messages, capacities and timers, and not to compare. */
+    /**
+     * The value in force. It counts for neither side, so use it for messages, capacities and timers, and not to
+     * compare.
+     */
     default long value() {
         Tuning tuning = Tuning.current();
         return tuning == null ? range().production() : tuning.valueOf(this);

@@ -2,13 +2,19 @@ package io.ibid.core.threshold;
 
 /** Thresholds of sockets, TLS and logins. */
 public enum TransportThreshold implements Threshold {
-    /** Time for a TCP connection to be established, for a WebSocket upgrade, or for a peer to respond on an application's stream. */
+    /**
+     * Time for a TCP connection to be established, for a WebSocket upgrade, or for a peer to respond on an
+     * application's stream.
+     */
     CONNECT_TIMEOUT_MS(Range.limit(10_000)),
     /** Time for a whole TLS handshake between peers, beyond what its bytes take on a slow link. */
     TLS_HANDSHAKE_MS(Range.limit(10_000)),
     /** The most time that arriving bytes add to a TLS handshake, to the wait for HELLO, or to a response of a login. */
     HANDSHAKE_EXTENSION_MS(Range.limit(120_000)),
-    /** Accepted connections whose TLS handshake has not finished; further ones are closed, and their peers retry. A quarter of it without virtual threads. */
+    /**
+     * Accepted connections whose TLS handshake has not finished; further ones are closed, and their peers retry. A
+     * quarter of it without virtual threads.
+     */
     PENDING_HANDSHAKES(Range.limit(256)),
     /** Time for the application's connection request handler to decide; then the connection is denied. */
     CONNECTION_APPROVAL_MS(Range.limit(10_000)),

@@ -40,14 +40,18 @@ public final class Tuning {
         this.coverage = coverage;
     }
 
-    /** The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can reuse other tests. */
+    /**
+     * The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can
+     * reuse other tests.
+     */
     public static Tuning production() {
         return drawnFrom(null);
     }
 
     /**
-     * Tiny values for a quarter, a half, three quarters or all of the tunable thresholds, as the seed says: one tiny threshold can hide
-     * the path behind another. A value depends on the seed and the threshold's name alone, so a new threshold changes no other draw.
+     * Tiny values for a quarter, a half, three quarters or all of the tunable thresholds, as the seed says: one tiny
+     * threshold can hide the path behind another. A value depends on the seed and the threshold's name alone, so a new
+     * threshold changes no other draw.
      */
     public static Tuning tiny(long seed) {
         return drawnFrom(seed);
@@ -102,12 +106,18 @@ public final class Tuning {
         return coverage;
     }
 
-    /** Puts this tuning in force for all threads of the process. Open databases inside the scope, and close them before it ends. */
+    /**
+     * Puts this tuning in force for all threads of the process. Open databases inside the scope, and close them before
+     * it ends.
+     */
     public Scope install() {
         return install(() -> this);
     }
 
-    /** Lets a supplier choose the tuning for each comparison, null for production. The simulator has one tuning for each thread. */
+    /**
+     * Lets a supplier choose the tuning for each comparison, null for production. The simulator has one tuning for each
+     * thread.
+     */
     public static Scope install(Supplier<@Nullable Tuning> supplier) {
         Supplier<@Nullable Tuning> previous = source;
         source = supplier;

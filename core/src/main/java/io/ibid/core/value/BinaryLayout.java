@@ -3,9 +3,9 @@ package io.ibid.core.value;
 import io.ibid.core.platform.ArrayViews;
 
 /**
- * Where things stand in the binary form. All functions are given the range that a value may take and check every step against it,
- * so that damaged bytes lead to a {@link MalformedException} and never outside. A range within the array travels as one long, start
- * in the upper and end in the lower half, so that looking up a path allocates nothing.
+ * Where things stand in the binary form. All functions are given the range that a value may take and check every step
+ * against it, so that damaged bytes lead to a {@link MalformedException} and never outside. A range within the array
+ * travels as one long, start in the upper and end in the lower half, so that looking up a path allocates nothing.
  */
 final class BinaryLayout {
 

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a whole value, or prints it, front to back. It does not follow the tables but checks that they agree with what it meets:
- * no damage can make it read anything twice, so its work is bounded by the input's length.
+ * Decodes a whole value, or prints it, front to back. It does not follow the tables but checks that they agree with
+ * what it meets: no damage can make it read anything twice, so its work is bounded by the input's length.
  */
 final class BinaryReader {
 

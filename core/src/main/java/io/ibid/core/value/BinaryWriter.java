@@ -5,20 +5,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the binary form of a typed document, from the outside in: {@code beginMap(2).key("a").opaque(v).key("b").counter(3).endMap()}.
- * Keys come in the order of {@link ValueOrder#KEYS}. One writer can write many values one after the other. A wrong sequence of calls
- * is a broken invariant.
+ * Writes the binary form of a typed document, from the outside in:
+ * {@code beginMap(2).key("a").opaque(v).key("b").counter(3).endMap()}. Keys come in the order of
+ * {@link ValueOrder#KEYS}. One writer can write many values one after the other. A wrong sequence of calls is a broken
+ * invariant.
  */
 public final class BinaryWriter {
 
-    /** Ints of one open container in {@link #open}: where its tag stands, where its entries start, its count, its place in ends. */
+    /**
+     * Ints of one open container in {@link #open}: where its tag stands, where its entries start, its count, its place
+     * in ends.
+     */
     private static final int FRAME = 4;
 
     private static final int[] NONE = new int[0];
 
     private final ByteWriter out;
 
-    /** Where each finished entry of each open container ends, counted from where its entries start; innermost container last. */
+    /**
+     * Where each finished entry of each open container ends, counted from where its entries start; innermost container
+     * last.
+     */
     private int[] ends = NONE;
 
     private int endsSize;
@@ -72,7 +79,10 @@ public final class BinaryWriter {
         afterValue();
     }
 
-    /** The next field, name and value, is that of another map. Its bytes are copied, and the order of its name is not checked. */
+    /**
+     * The next field, name and value, is that of another map. Its bytes are copied, and the order of its name is not
+     * checked.
+     */
     public BinaryWriter field(View map, int index) {
         if (depth == 0 || keyWritten) {
             throw new AssertionError("A field where a value is expected");

@@ -4,8 +4,8 @@ import io.ibid.core.platform.ArrayViews;
 import java.util.Arrays;
 
 /**
- * Reads what {@link ByteWriter} wrote, or anything else: no input makes it do more than throw {@link MalformedException}, and none
- * makes it allocate more than the input is long.
+ * Reads what {@link ByteWriter} wrote, or anything else: no input makes it do more than throw
+ * {@link MalformedException}, and none makes it allocate more than the input is long.
  */
 public final class ByteReader {
 
@@ -17,7 +17,10 @@ public final class ByteReader {
         this(bytes, 0, bytes.length);
     }
 
-    /** Reads the range from {@code offset} up to, not including, {@code end}; it must lie within the array, which is not copied. */
+    /**
+     * Reads the range from {@code offset} up to, not including, {@code end}; it must lie within the array, which is not
+     * copied.
+     */
     public ByteReader(byte[] bytes, int offset, int end) {
         if (offset < 0 || end < offset || end > bytes.length) {
             throw new AssertionError("Range " + offset + ".." + end + " of " + bytes.length + " bytes");
@@ -66,8 +69,8 @@ public final class ByteReader {
     }
 
     /**
-     * A varint that counts items still to come, of which each takes at least so many bytes: more than can be left is refused before
-     * anyone allocates for it.
+     * A varint that counts items still to come, of which each takes at least so many bytes: more than can be left is
+     * refused before anyone allocates for it.
      */
     public int count(int bytesPerItemMin) {
         long count = varint();

@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A growing byte array: what every binary format of core is written with. Numbers are unsigned LEB128 ("varint", shortest form
- * only) or big-endian. Reuse one after {@link #clear()}; not for use by two threads at once. The mirror image is {@link ByteReader}.
+ * A growing byte array: what every binary format of core is written with. Numbers are unsigned LEB128 ("varint",
+ * shortest form only) or big-endian. Reuse one after {@link #clear()}; not for use by two threads at once. The mirror
+ * image is {@link ByteReader}.
  */
 public final class ByteWriter {
 
@@ -90,7 +91,10 @@ public final class ByteWriter {
         return bytes(other.buffer, from, to - from);
     }
 
-    /** Reads what was written from the position up to now, without a copy. It stays valid while this writer only appends. */
+    /**
+     * Reads what was written from the position up to now, without a copy. It stays valid while this writer only
+     * appends.
+     */
     public ByteReader from(int position) {
         return new ByteReader(buffer, position, size);
     }
@@ -125,7 +129,9 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Appends an ASCII text, for which the space is reserved; leaves the size as it is and says false when it is none. */
+    /**
+     * Appends an ASCII text, for which the space is reserved; leaves the size as it is and says false when it is none.
+     */
     private boolean ascii(String text) {
         byte[] target = buffer;
         int at = size;
@@ -237,7 +243,9 @@ public final class ByteWriter {
         size += length;
     }
 
-    /** Moves everything from one position to another, before or behind it; between them are bytes of undefined content. */
+    /**
+     * Moves everything from one position to another, before or behind it; between them are bytes of undefined content.
+     */
     void move(int from, int to) {
         int length = size - from;
         if (to > from) {

@@ -1,12 +1,12 @@
 package io.ibid.core.value;
 
 /**
- * Values as CBOR. {@link #encode} gives the canonical bytes of a value: the deterministic encoding of RFC 8949, section 4.2 (shortest
- * heads and floats, definite lengths, keys in the order of their encoded bytes), with integers and floats kept distinct. Equal bytes
- * are what "the same content" means everywhere: for document ids, for arguments, for hashes.
+ * Values as CBOR. {@link #encode} gives the canonical bytes of a value: the deterministic encoding of RFC 8949, section
+ * 4.2 (shortest heads and floats, definite lengths, keys in the order of their encoded bytes), with integers and floats
+ * kept distinct. Equal bytes are what "the same content" means everywhere: for document ids, for arguments, for hashes.
  *
- * <p>{@link #decode} takes canonical bytes only, so that nothing has two spellings between peers. {@link #decodeAny} is for what
- * users send: any well-formed CBOR whose content our values can hold.
+ * <p>{@link #decode} takes canonical bytes only, so that nothing has two spellings between peers. {@link #decodeAny} is
+ * for what users send: any well-formed CBOR whose content our values can hold.
  */
 public final class Cbor {
 
@@ -57,9 +57,9 @@ public final class Cbor {
     }
 
     /**
-     * The value of any well-formed CBOR: indefinite lengths, longer heads than needed and keys in any order are accepted, of equal
-     * keys the last wins, {@code undefined} is null and an integer beyond 64 signed bits becomes a float. Tags, keys that are no
-     * text and other simple values are refused.
+     * The value of any well-formed CBOR: indefinite lengths, longer heads than needed and keys in any order are
+     * accepted, of equal keys the last wins, {@code undefined} is null and an integer beyond 64 signed bits becomes a
+     * float. Tags, keys that are no text and other simple values are refused.
      */
     public static Value decodeAny(byte[] bytes) {
         return decodeAny(bytes, ParseBudget.unlimited());

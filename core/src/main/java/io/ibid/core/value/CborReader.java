@@ -8,7 +8,10 @@ import java.util.List;
 public final class CborReader {
 
     private static final int INDEFINITE = 31;
-    /** Space made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust the memory. */
+    /**
+     * Space made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust
+     * the memory.
+     */
     private static final int ROOM_MAX = 64;
 
     private static final double TWO_TO_64 = 0x1p64;
@@ -74,7 +77,10 @@ public final class CborReader {
         return 0;
     }
 
-    /** Converts the next value, which {@link #copyTo} has checked, to the binary form. Returns false and reads nothing if it must be decoded. */
+    /**
+     * Converts the next value, which {@link #copyTo} has checked, to the binary form. Returns false and reads nothing
+     * if it must be decoded.
+     */
     boolean scalarToBinary(ByteWriter out) {
         int initial = in.peek();
         int major = initial >> 5;

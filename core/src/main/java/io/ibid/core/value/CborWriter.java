@@ -96,8 +96,9 @@ final class CborWriter {
     }
 
     /**
-     * The fields' positions (low half) in the order of their encoded keys. An encoded key starts with its length, so shorter keys
-     * come first; among keys of one length the order by code point, which the struct has already, is the order of the bytes.
+     * The fields' positions (low half) in the order of their encoded keys. An encoded key starts with its length, so
+     * shorter keys come first; among keys of one length the order by code point, which the struct has already, is the
+     * order of the bytes.
      */
     private static long[] byEncodedKey(Value.Struct struct) {
         long[] order = new long[struct.size()];

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a document within its collection: any value without floats, most often a string or a struct. Two ids are the same
- * when their canonical CBOR is, so the order of a struct's keys does not matter. Sorted as their values are, because stores keep
- * documents in that order.
+ * The identity of a document within its collection: any value without floats, most often a string or a struct. Two ids
+ * are the same when their canonical CBOR is, so the order of a struct's keys does not matter. Sorted as their values
+ * are, because stores keep documents in that order.
  */
 public final class DocumentId implements Comparable<DocumentId> {
 
@@ -32,8 +32,8 @@ public final class DocumentId implements Comparable<DocumentId> {
     /**
      * The id of this value.
      *
-     * @throws IbidException {@link ErrorCode#STORE_DOCUMENT_ID} when the value cannot be an id: null or missing, a null or float anywhere
-     *     in it, longer than {@link #BYTES_MAX} or nested deeper than {@link Nesting#MAX}
+     * @throws IbidException {@link ErrorCode#STORE_DOCUMENT_ID} when the value cannot be an id: null or missing, a null
+     *     or float anywhere in it, longer than {@link #BYTES_MAX} or nested deeper than {@link Nesting#MAX}
      */
     public static DocumentId of(Value value) {
         if (isShortText(value)) {

@@ -3,8 +3,9 @@ package io.ibid.core.value;
 import io.ibid.core.platform.DoubleText;
 
 /**
- * How a float is written: the shortest digits that give it back, with a point or an exponent, so that it is never taken for an
- * integer. Plain from 0.00001 up to below 10^16, as people write such numbers ({@code 123456789.125}), beyond that {@code 1.5e20}.
+ * How a float is written: the shortest digits that give it back, with a point or an exponent, so that it is never taken
+ * for an integer. Plain from 0.00001 up to below 10^16, as people write such numbers ({@code 123456789.125}), beyond
+ * that {@code 1.5e20}.
  */
 final class FloatText {
     private static final int PLAIN_EXPONENT_MIN = -5;

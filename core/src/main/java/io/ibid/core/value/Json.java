@@ -1,13 +1,14 @@
 package io.ibid.core.value;
 
 /**
- * Values as JSON, strictly RFC 8259: nothing is accepted that the grammar does not allow, except that the text may be any value and
- * not only a document.
+ * Values as JSON, strictly RFC 8259: nothing is accepted that the grammar does not allow, except that the text may be
+ * any value and not only a document.
  *
- * <p>A number without fraction and exponent is an Int, or a Float when 64 bits cannot hold it; any other number is a Float, and one
- * beyond the range of doubles is refused. Of equal names the last wins. Lone surrogates and invalid UTF-8 are refused, and so is
- * nesting deeper than {@link Nesting#MAX}. Writing is the reverse: floats keep a fraction or exponent, so that each number comes back
- * as what it was; NaN and the infinities, which JSON lacks, become null, and binary becomes its Base64 text.
+ * <p>A number without fraction and exponent is an Int, or a Float when 64 bits cannot hold it; any other number is a
+ * Float, and one beyond the range of doubles is refused. Of equal names the last wins. Lone surrogates and invalid
+ * UTF-8 are refused, and so is nesting deeper than {@link Nesting#MAX}. Writing is the reverse: floats keep a fraction
+ * or exponent, so that each number comes back as what it was; NaN and the infinities, which JSON lacks, become null,
+ * and binary becomes its Base64 text.
  */
 public final class Json {
 
@@ -16,7 +17,8 @@ public final class Json {
     /**
      * The value of a JSON text.
      *
-     * @throws MalformedException when the text is not JSON; the message gives line and column, both from 1, the column in characters
+     * @throws MalformedException when the text is not JSON; the message gives line and column, both from 1, the column
+     *     in characters
      */
     public static Value parse(String text) {
         return parse(text, ParseBudget.unlimited());

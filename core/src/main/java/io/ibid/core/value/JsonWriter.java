@@ -6,8 +6,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * JSON text in UTF-8. Bytes rather than characters, because that is what leaves the process, and because a document's strings are
- * bytes already: one that needs no escapes is checked eight bytes at a time and copied.
+ * JSON text in UTF-8. Bytes rather than characters, because that is what leaves the process, and because a document's
+ * strings are bytes already: one that needs no escapes is checked eight bytes at a time and copied.
  */
 final class JsonWriter {
 

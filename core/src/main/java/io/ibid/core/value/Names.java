@@ -4,12 +4,12 @@ import io.ibid.core.platform.ArrayViews;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Field names recur in every document, so the decoders share those they met recently: it saves making them, and a thousand decoded
- * documents hold each name once. A name of up to 24 bytes is known by three longs, whose comparison
+ * Field names recur in every document, so the decoders share those they met recently: it saves making them, and a
+ * thousand decoded documents hold each name once. A name of up to 24 bytes is known by three longs, whose comparison
  * replaces a loop.
  *
- * <p>A fixed table without locks: threads may overwrite each other's entries, and as entries are immutable the worst outcome is
- * that one is made again. Only speed and memory depend on what the table holds.
+ * <p>A fixed table without locks: threads may overwrite each other's entries, and as entries are immutable the worst
+ * outcome is that one is made again. Only speed and memory depend on what the table holds.
  */
 final class Names {
 
@@ -20,8 +20,8 @@ final class Names {
     private Names() {}
 
     /**
-     * A name and what is known of it: its bytes 0 to 7, 8 to 15 (0 when it has no more than 16) and its last eight (0 when it has
-     * no more than eight), and its JSON text with the colon.
+     * A name and what is known of it: its bytes 0 to 7, 8 to 15 (0 when it has no more than 16) and its last eight (0
+     * when it has no more than eight), and its JSON text with the colon.
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(String name, byte[] jsonWithColon, int length, long first, long middle, long last) {
@@ -79,8 +79,8 @@ final class Names {
     }
 
     /**
-     * The first eight bytes of a range, filled up with zeros, as a number whose unsigned order is theirs: when two differ, so do
-     * the names, and in the same direction.
+     * The first eight bytes of a range, filled up with zeros, as a number whose unsigned order is theirs: when two
+     * differ, so do the names, and in the same direction.
      */
     static long prefix(byte[] bytes, int offset, int length) {
         if (offset <= bytes.length - 8) {

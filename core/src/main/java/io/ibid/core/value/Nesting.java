@@ -3,12 +3,15 @@ package io.ibid.core.value;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * How deep arrays and structs may stand in each other. Every decoder refuses more, so that hostile input cannot exhaust the stack,
- * and every encoder too, so that nothing is written that no one could read back.
+ * How deep arrays and structs may stand in each other. Every decoder refuses more, so that hostile input cannot exhaust
+ * the stack, and every encoder too, so that nothing is written that no one could read back.
  */
 public final class Nesting {
 
-    /** The greatest depth: a scalar has depth 0, an array or struct one more than its deepest element. A document counts as 1. */
+    /**
+     * The greatest depth: a scalar has depth 0, an array or struct one more than its deepest element. A document counts
+     * as 1.
+     */
     public static final int MAX =
             (int) QueryThreshold.VALUE_NESTING_LEVELS.range().production();
 

@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values as bytes that sort like the values: comparing two keys as unsigned bytes gives {@link ValueOrder#compare}. What index
- * entries and document keys are made of.
+ * Values as bytes that sort like the values: comparing two keys as unsigned bytes gives {@link ValueOrder#compare}.
+ * What index entries and document keys are made of.
  *
- * <p>A key is a <em>body</em>, which orders, and a <em>suffix</em>, which restores. Two values that compare as equal have the same
- * body; {@code 1} and {@code 1.0} differ in the suffix only, which says of each number that could be either whether it was a float.
- * Bodies and whole keys are both prefix-free, so that keys can be followed by anything, and all entries of the values equal to
- * {@code x} are those that start with the body of {@code x}.
+ * <p>A key is a <em>body</em>, which orders, and a <em>suffix</em>, which restores. Two values that compare as equal
+ * have the same body; {@code 1} and {@code 1.0} differ in the suffix only, which says of each number that could be
+ * either whether it was a float. Bodies and whole keys are both prefix-free, so that keys can be followed by anything,
+ * and all entries of the values equal to {@code x} are those that start with the body of {@code x}.
  *
- * <p>A body is a tag byte in the order of kinds, then: text and binary as they are up to a zero byte, with the bytes 0 and 1 escaped
- * as 1 1 and 1 2; arrays as their elements up to a zero byte; structs as name and value in turn up to a zero byte. For a number see
- * {@link OrderedNumber}.
+ * <p>A body is a tag byte in the order of kinds, then: text and binary as they are up to a zero byte, with the bytes 0
+ * and 1 escaped as 1 1 and 1 2; arrays as their elements up to a zero byte; structs as name and value in turn up to a
+ * zero byte. For a number see {@link OrderedNumber}.
  */
 public final class OrderedKey {
 
@@ -44,8 +44,8 @@ public final class OrderedKey {
     }
 
     /**
-     * The first eight bytes of the body, filled up with zeros, as an unsigned number: where two differ, the values do, in the same
-     * direction. Of an array or a struct less than that.
+     * The first eight bytes of the body, filled up with zeros, as an unsigned number: where two differ, the values do,
+     * in the same direction. Of an array or a struct less than that.
      */
     public static long prefix(Value value) {
         return switch (value) {
@@ -90,8 +90,9 @@ public final class OrderedKey {
     }
 
     /**
-     * Appends one key for several values, which sorts by the first, then by the second and so on: the bodies, then one suffix for
-     * all. Keys of the same number of values are prefix-free; the body of a shorter tuple is a prefix of those it begins.
+     * Appends one key for several values, which sorts by the first, then by the second and so on: the bodies, then one
+     * suffix for all. Keys of the same number of values are prefix-free; the body of a shorter tuple is a prefix of
+     * those it begins.
      */
     public static void appendTuple(ByteWriter out, List<? extends Value> values) {
         OrderedKeyWriter writer = new OrderedKeyWriter(out);

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads keys back. The kinds of the numbers stand behind the body, so it is read with every shared number as an integer first; only
- * when the suffix names a float is the value made again.
+ * Reads keys back. The kinds of the numbers stand behind the body, so it is read with every shared number as an integer
+ * first; only when the suffix names a float is the value made again.
  */
 final class OrderedKeyReader {
 

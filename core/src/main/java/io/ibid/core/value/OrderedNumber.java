@@ -3,11 +3,12 @@ package io.ibid.core.value;
 /**
  * Integers and floats in one order over bytes, exact for both.
  *
- * <p>A number is its sign and a binary fraction {@code 1.mmm * 2^e}. The tag byte gives NaN, negative, zero or positive. For the two
- * with a magnitude follow the bits of a double, only that the mantissa may be longer: 11 bits of biased exponent (0 for subnormal
- * numbers), then as many bits of mantissa as it takes, 52 for any double and 62 for any integer. They go out seven to a byte, the
- * lowest bit of each byte saying that more follow, and stop at the last bit that is set. So 5 takes two bytes, a millisecond
- * timestamp seven or eight. A negative number has all its bits inverted.
+ * <p>A number is its sign and a binary fraction {@code 1.mmm * 2^e}. The tag byte gives NaN, negative, zero or
+ * positive. For the two with a magnitude follow the bits of a double, only that the mantissa may be longer: 11 bits of
+ * biased exponent (0 for subnormal numbers), then as many bits of mantissa as it takes, 52 for any double and 62 for
+ * any integer. They go out seven to a byte, the lowest bit of each byte saying that more follow, and stop at the last
+ * bit that is set. So 5 takes two bytes, a millisecond timestamp seven or eight. A negative number has all its bits
+ * inverted.
  */
 final class OrderedNumber {
 

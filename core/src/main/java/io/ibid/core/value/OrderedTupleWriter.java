@@ -3,12 +3,12 @@ package io.ibid.core.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the key of an index entry: the bodies of several values, each in ascending or descending order, none longer than
- * {@link #BODY_BYTES_MAX}. Read by {@link OrderedTuple}. One use; not for two threads.
+ * Writes the key of an index entry: the bodies of several values, each in ascending or descending order, none longer
+ * than {@link #BODY_BYTES_MAX}. Read by {@link OrderedTuple}. One use; not for two threads.
  *
- * <p>Descending is the body with all bits inverted: as no body is the beginning of another, that is the reverse order, and still no
- * body is the beginning of another. A body that is too long is cut off. It then ends nowhere, which is how readers notice; it sorts
- * where the whole one would, but next to others that begin like it, in no order among them.
+ * <p>Descending is the body with all bits inverted: as no body is the beginning of another, that is the reverse order,
+ * and still no body is the beginning of another. A body that is too long is cut off. It then ends nowhere, which is how
+ * readers notice; it sorts where the whole one would, but next to others that begin like it, in no order among them.
  */
 public final class OrderedTupleWriter {
 
@@ -72,7 +72,10 @@ public final class OrderedTupleWriter {
         return isCut;
     }
 
-    /** What tells the values apart that have these bodies, see {@link OrderedKey}; empty for integers and all else but floats. */
+    /**
+     * What tells the values apart that have these bodies, see {@link OrderedKey}; empty for integers and all else but
+     * floats.
+     */
     public byte[] kinds() {
         return keys.kinds();
     }

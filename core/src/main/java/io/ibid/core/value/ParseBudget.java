@@ -3,11 +3,13 @@ package io.ibid.core.value;
 import io.ibid.core.memory.MemoryAccount;
 
 /**
- * The memory for values that are parsed from untrusted bytes. A value can take fifty times its encoded size, so a limit on the bytes bounds
- * nothing. The parsers charge each value as they make it, and stop with a {@link ParseLimitException}. Confined to one thread at a time.
+ * The memory for values that are parsed from untrusted bytes. A value can take fifty times its encoded size, so a limit
+ * on the bytes bounds nothing. The parsers charge each value as they make it, and stop with a
+ * {@link ParseLimitException}. Confined to one thread at a time.
  *
- * <p>A budget has a limit of its own, and may draw on a {@link Pool} that bounds concurrent budgets together. Its owner closes it when the
- * values are no longer kept, and may then use it again. The charges are the sizes of objects with compressed pointers.
+ * <p>A budget has a limit of its own, and may draw on a {@link Pool} that bounds concurrent budgets together. Its owner
+ * closes it when the values are no longer kept, and may then use it again. The charges are the sizes of objects with
+ * compressed pointers.
  */
 public final class ParseBudget implements AutoCloseable {
     /** An element of an array, including the list that grows while the array is parsed. */
@@ -33,7 +35,10 @@ public final class ParseBudget implements AutoCloseable {
     /** What a request or a session gets without asking its pool, so that large inputs never delay small ones. */
     public static final int UNPOOLED_BYTES = 64 << 10;
 
-    /** A smaller {@link #ofShare share} is doubled, up to this size. The largest default document of short strings needs this much. */
+    /**
+     * A smaller {@link #ofShare share} is doubled, up to this size. The largest default document of short strings needs
+     * this much.
+     */
     private static final long SMALL_SHARE_BYTES = 64 << 20;
 
     /** Memory that several budgets share. */
@@ -82,8 +87,8 @@ public final class ParseBudget implements AutoCloseable {
     }
 
     /**
-     * A budget that draws on the share of an account, together with those of all other databases. A small share is doubled, and full caches
-     * do not reduce it: a peer that cannot parse a valid message cannot sync at all.
+     * A budget that draws on the share of an account, together with those of all other databases. A small share is
+     * doubled, and full caches do not reduce it: a peer that cannot parse a valid message cannot sync at all.
      *
      * @param leastBytes the limit in even the smallest heap
      */

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that lead from a document's root to a field; the empty path is the root itself. Ordered key by key by code point. */
+/**
+ * The keys that lead from a document's root to a field; the empty path is the root itself. Ordered key by key by code
+ * point.
+ */
 public record Path(List<String> keys) implements Comparable<Path> {
 
     public static final Path ROOT = new Path(List.of());

@@ -4,8 +4,8 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * Tells where a long sequence has named a document last, at eight bytes a document: an open table of hashes and positions. The names stay in the
- * sequence, and are read again where hashes are equal. Confined to one use.
+ * Tells where a long sequence has named a document last, at eight bytes a document: an open table of hashes and
+ * positions. The names stay in the sequence, and are read again where hashes are equal. Confined to one use.
  */
 public final class SeenKeys<K> {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;

@@ -3,7 +3,10 @@ package io.ibid.core.value;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Where to get SHA-256. To find it among the providers of the platform takes longer than to hash a few bytes, so it is done once. */
+/**
+ * Where to get SHA-256. To find it among the providers of the platform takes longer than to hash a few bytes, so it is
+ * done once.
+ */
 public final class Sha256 {
     private static final MessageDigest UNUSED = find();
 

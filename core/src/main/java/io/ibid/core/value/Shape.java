@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The field names of a map whose leaves are all registers. Most documents of a collection share a few shapes, so names are encoded and
- * checked once for each shape. The leaves are then converted between the binary form and CBOR without becoming {@link Value}s. Immutable.
+ * The field names of a map whose leaves are all registers. Most documents of a collection share a few shapes, so names
+ * are encoded and checked once for each shape. The leaves are then converted between the binary form and CBOR without
+ * becoming {@link Value}s. Immutable.
  */
 public final class Shape {
     private final List<Path> paths;
@@ -46,7 +47,10 @@ public final class Shape {
         return new Shape(paths);
     }
 
-    /** The shape of a stored map. Returns null if it has more leaves than this, or a leaf that is no register, or names out of order. */
+    /**
+     * The shape of a stored map. Returns null if it has more leaves than this, or a leaf that is no register, or names
+     * out of order.
+     */
     public static @Nullable Shape of(View map, int leavesMax) {
         List<Path> paths = new ArrayList<>();
         return addLeaves(map, Path.ROOT, paths, leavesMax) ? of(paths) : null;
@@ -173,7 +177,10 @@ public final class Shape {
         return true;
     }
 
-    /** Writes the map of this shape whose leaves follow each other in the input, each as deterministic CBOR that was validated. */
+    /**
+     * Writes the map of this shape whose leaves follow each other in the input, each as deterministic CBOR that was
+     * validated.
+     */
     public void toBinary(ByteReader cbor, BinaryWriter out) {
         toBinary(root, new CborReader(cbor, ParseBudget.unlimited()), out);
     }

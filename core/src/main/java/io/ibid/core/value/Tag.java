@@ -1,6 +1,9 @@
 package io.ibid.core.value;
 
-/** What a value in the binary form is. The numbers are on disk (docs/internals/encodings.md) and never change their meaning. */
+/**
+ * What a value in the binary form is. The numbers are on disk (docs/internals/encodings.md) and never change their
+ * meaning.
+ */
 public enum Tag {
     NULL(FieldType.REGISTER),
     FALSE(FieldType.REGISTER),

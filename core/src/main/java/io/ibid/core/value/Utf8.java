@@ -4,9 +4,9 @@ import io.ibid.core.platform.ArrayViews;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Strict UTF-8. The JDK's own conversions replace what is malformed by a question mark; here two different inputs must never become
- * the same text, so malformed bytes and lone surrogates are refused. ASCII, which nearly all names and most strings are, never
- * leaves the fast path.
+ * Strict UTF-8. The JDK's own conversions replace what is malformed by a question mark; here two different inputs must
+ * never become the same text, so malformed bytes and lone surrogates are refused. ASCII, which nearly all names and
+ * most strings are, never leaves the fast path.
  */
 final class Utf8 {
 
@@ -184,7 +184,10 @@ final class Utf8 {
         return point;
     }
 
-    /** Compares well-formed bytes with a string by code point, as their byte orders do, without decoding or encoding either. */
+    /**
+     * Compares well-formed bytes with a string by code point, as their byte orders do, without decoding or encoding
+     * either.
+     */
     static int compare(byte[] bytes, int offset, int length, String text) {
         int chars = text.length();
         int common = Math.min(length, chars);

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One immutable value of the data model: what a field holds, an argument carries or an expression yields.
  *
- * <p>{@link Missing} is no content: it is what an expression yields for an absent field and never stands inside a document, an
- * array or a struct that is stored or sent. Integers and floats are distinct types that compare numerically. Struct keys are kept
- * sorted by code point, so that key order never matters and iteration is deterministic. The total order over all values is
- * {@link ValueOrder}; {@code equals} is finer: it tells {@code 1} from {@code 1.0}, as the canonical CBOR bytes do.
+ * <p>{@link Missing} is no content: it is what an expression yields for an absent field and never stands inside a
+ * document, an array or a struct that is stored or sent. Integers and floats are distinct types that compare
+ * numerically. Struct keys are kept sorted by code point, so that key order never matters and iteration is
+ * deterministic. The total order over all values is {@link ValueOrder}; {@code equals} is finer: it tells {@code 1}
+ * from {@code 1.0}, as the canonical CBOR bytes do.
  */
 public sealed interface Value {
 
@@ -47,7 +48,10 @@ public sealed interface Value {
     /** A 64-bit signed integer. */
     record Int(long value) implements Value {}
 
-    /** A finite or non-finite double. NaN and the infinities exist only inside expressions; they are stored and printed as null. */
+    /**
+     * A finite or non-finite double. NaN and the infinities exist only inside expressions; they are stored and printed
+     * as null.
+     */
     record Float(double value) implements Value {}
 
     /** A string without lone surrogates. */
@@ -82,8 +86,8 @@ public sealed interface Value {
     }
 
     /**
-     * An object: fields by name, sorted by code point; no field is MISSING. Two parallel arrays rather than a map: documents are
-     * built once and read often, and a binary search over 20 names touches one cache line or two.
+     * An object: fields by name, sorted by code point; no field is MISSING. Two parallel arrays rather than a map:
+     * documents are built once and read often, and a binary search over 20 names touches one cache line or two.
      */
     final class Struct implements Value {
         public static final Struct EMPTY = new Struct(new String[0], new Value[0]);

@@ -5,13 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The one total order over values (docs/reference/dql.md, "Sort order"): false, true, numbers, binary, text, arrays, structs, null, missing.
+ * The one total order over values (docs/reference/dql.md, "Sort order"): false, true, numbers, binary, text, arrays,
+ * structs, null, missing.
  *
  * <p>Numbers compare by their exact numeric value, whether they are integers or floats: {@code 1 = 1.0} and
- * {@code 2^53 + 1 > 2^53.0}; {@code -0.0 = 0.0}; NaN is below every other number and equal to itself. Text compares by code point,
- * binary by unsigned byte, arrays element by element and then by length, structs as the list of their (name, value) pairs in the
- * order of names. It is coarser than {@code equals}, which tells {@code 1} from {@code 1.0}; {@link OrderedKey} is the same order
- * over bytes.
+ * {@code 2^53 + 1 > 2^53.0}; {@code -0.0 = 0.0}; NaN is below every other number and equal to itself. Text compares by
+ * code point, binary by unsigned byte, arrays element by element and then by length, structs as the list of their
+ * (name, value) pairs in the order of names. It is coarser than {@code equals}, which tells {@code 1} from {@code 1.0};
+ * {@link OrderedKey} is the same order over bytes.
  */
 public final class ValueOrder {
 
@@ -44,7 +45,10 @@ public final class ValueOrder {
         };
     }
 
-    /** Whether two values are the same content: equal canonical CBOR. Finer than the order: an integer never equals a float. */
+    /**
+     * Whether two values are the same content: equal canonical CBOR. Finer than the order: an integer never equals a
+     * float.
+     */
     public static boolean canonicallyEqual(Value a, Value b) {
         return a.equals(b);
     }

@@ -4,10 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value in the binary form, read in place: a window on bytes, which must not change. Nothing is decoded but what is asked for.
+ * One value in the binary form, read in place: a window on bytes, which must not change. Nothing is decoded but what is
+ * asked for.
  *
- * <p>The bytes may be damaged: any read may then throw {@link MalformedException}, and none does worse. {@link #toValue} and
- * {@link #appendJson} check everything they pass; reads of a single field check only what they meet on their way.
+ * <p>The bytes may be damaged: any read may then throw {@link MalformedException}, and none does worse.
+ * {@link #toValue} and {@link #appendJson} check everything they pass; reads of a single field check only what they
+ * meet on their way.
  */
 public final class View {
 
@@ -186,12 +188,17 @@ public final class View {
         return BinaryLayout.range(from, from + length);
     }
 
-    /** The whole value, decoded; typed things become what a reader sees of them: a counter its number, a map its struct. */
+    /**
+     * The whole value, decoded; typed things become what a reader sees of them: a counter its number, a map its struct.
+     */
     public Value toValue() {
         return new BinaryReader(bytes, start).value(limit, 0);
     }
 
-    /** Appends the JSON text of the value in UTF-8, straight from the bytes. When it throws, a part may have been appended. */
+    /**
+     * Appends the JSON text of the value in UTF-8, straight from the bytes. When it throws, a part may have been
+     * appended.
+     */
     public void appendJson(ByteWriter out) {
         new BinaryReader(bytes, start).json(out, limit, 0);
     }

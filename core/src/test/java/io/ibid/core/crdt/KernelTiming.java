@@ -5,7 +5,10 @@ import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 
-/** Prints what the kernel costs per document of 20 fields: the median of 15 rounds, after as many to warm up. Run its main method. */
+/**
+ * Prints what the kernel costs per document of 20 fields: the median of 15 rounds, after as many to warm up. Run its
+ * main method.
+ */
 final class KernelTiming {
 
     private static final int FIELDS = 20;

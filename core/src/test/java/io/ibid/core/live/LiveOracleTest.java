@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Observers against running their queries: what is delivered is what the query answers at that commit, whole commits only and in order,
- * and when everything has settled each observer has been told the newest state.
+ * Observers against running their queries: what is delivered is what the query answers at that commit, whole commits
+ * only and in order, and when everything has settled each observer has been told the newest state.
  */
 public class LiveOracleTest {
     private static final int RUNS = Boolean.getBoolean("ibid.long") ? 40_000 : 200;

@@ -33,8 +33,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory with live queries over it. What happens beside the loop, and when the loop gets to its next task, is decided by a
- * seed, so that loads, slices of large commits, commits and deliveries come in every order. All snapshots are kept to compare with.
+ * A store in memory with live queries over it. What happens beside the loop, and when the loop gets to its next task,
+ * is decided by a seed, so that loads, slices of large commits, commits and deliveries come in every order. All
+ * snapshots are kept to compare with.
  */
 final class LiveRun implements AutoCloseable {
     /** What a query answers that fails. */

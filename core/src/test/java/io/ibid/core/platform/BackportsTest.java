@@ -41,7 +41,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Calls each backport and the JDK's original with equal arguments, and compares results, failures and effects on the arguments. */
+/**
+ * Calls each backport and the JDK's original with equal arguments, and compares results, failures and effects on the
+ * arguments.
+ */
 class BackportsTest {
     static Stream<Method> backports() {
         return Stream.of(

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * All right answers to a SELECT: its rows before LIMIT and OFFSET, sorted, each with the values it was sorted by. Rows whose values are
- * equal may come in any order.
+ * All right answers to a SELECT: its rows before LIMIT and OFFSET, sorted, each with the values it was sorted by. Rows
+ * whose values are equal may come in any order.
  */
 record Answers(List<Row> rows, int from, int to) {
     private static final double ROUNDING = 1e-9;

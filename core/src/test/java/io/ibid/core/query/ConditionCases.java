@@ -3,7 +3,10 @@ package io.ibid.core.query;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Random conditions, orders and bounds over the collection {@code c}, such as indexes can serve and others; and the indexes. */
+/**
+ * Random conditions, orders and bounds over the collection {@code c}, such as indexes can serve and others; and the
+ * indexes.
+ */
 class ConditionCases extends ExpressionCases {
     /** Paths that indexes are over; some more often. */
     static final List<String> PATHS =

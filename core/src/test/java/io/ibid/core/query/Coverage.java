@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what generated statements consist of and what their plans do. What there is to count is read off the records of the tree and of
- * the plan: each record, each constant of an enumeration, both values of a boolean, each optional part with and without it. So what is
- * added to the language is missed here as soon as it is written.
+ * Counts what generated statements consist of and what their plans do. What there is to count is read off the records
+ * of the tree and of the plan: each record, each constant of an enumeration, both values of a boolean, each optional
+ * part with and without it. So what is added to the language is missed here as soon as it is written.
  */
 final class Coverage {
     private static final List<Class<?>> HOSTS =

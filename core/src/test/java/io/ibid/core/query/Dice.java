@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Random choices, and the odd layout that statements are written with. What has no node in the tree is noted by name. */
+/**
+ * Random choices, and the odd layout that statements are written with. What has no node in the tree is noted by name.
+ */
 class Dice {
     /** Stands between two tokens until the statement is laid out. */
     static final String GAP = "\u0001";

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Random expressions of every form over the documents of {@link OracleStore}. They mostly make sense: an operand is of the type that
- * its operator wants, but for one in eight, which is of any.
+ * Random expressions of every form over the documents of {@link OracleStore}. They mostly make sense: an operand is of
+ * the type that its operator wants, but for one in eight, which is of any.
  */
 class ExpressionCases extends Dice {
     static final String KINDS = "BNTAOD";

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the arguments of each function have to be for a call to make sense: its result and its arguments, of which {@code ?} may be left
- * out and {@code *} repeated. B is a boolean, N a number, I a small one, T a text, A an array, O an object, K a key of one, D a date,
- * X anything; the other letters name a list of {@link #WORDS}. A function that is not listed gets anything at all.
+ * What the arguments of each function have to be for a call to make sense: its result and its arguments, of which
+ * {@code ?} may be left out and {@code *} repeated. B is a boolean, N a number, I a small one, T a text, A an array, O
+ * an object, K a key of one, D a date, X anything; the other letters name a list of {@link #WORDS}. A function that is
+ * not listed gets anything at all.
  */
 final class FunctionCalls {
     private static final String SHAPES = """

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Any text gives a result or an error with a place, in bounded time and memory; and the fuzzer that says so finds planted defects. */
+/**
+ * Any text gives a result or an error with a place, in bounded time and memory; and the fuzzer that says so finds
+ * planted defects.
+ */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class HostileTextTest {
@@ -200,7 +203,9 @@ class HostileTextTest {
         assertThat(compared).isGreaterThan(TEXTS / 50);
     }
 
-    /** What a statement does: its operators but those that find and order documents, whose ways may follow the values. */
+    /**
+     * What a statement does: its operators but those that find and order documents, whose ways may follow the values.
+     */
     private static List<String> plan(Dql dql, String text, Value.Struct arguments) {
         try (Result result = Statement.prepare("EXPLAIN " + text, StatementOptions.FLEXIBLE)
                 .execute((Source) dql.store, arguments, new Budget())) {

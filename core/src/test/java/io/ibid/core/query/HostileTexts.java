@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Texts that nobody would write: random bytes, broken statements, soups of tokens, towers of brackets, giants, patterns that blow up. */
+/**
+ * Texts that nobody would write: random bytes, broken statements, soups of tokens, towers of brackets, giants, patterns
+ * that blow up.
+ */
 final class HostileTexts extends Dice {
     private static final List<String> TOKENS = List.of(
             "SELECT",

@@ -23,7 +23,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The indexes of a {@link MapStore}: sorted anew for each scan. What is hidden by a typing has entries all the same. */
+/**
+ * The indexes of a {@link MapStore}: sorted anew for each scan. What is hidden by a typing has entries all the same.
+ */
 final class MapIndexes implements Schema {
     private final SortedMap<String, SortedMap<String, IndexShape>> byCollection = new TreeMap<>();
     private boolean includesMissing = true;

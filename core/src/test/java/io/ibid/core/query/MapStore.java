@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store for tests of statements: documents in maps, objects that merge when they are assigned, counters that are integers. It knows
- * types only as far as {@link StructRow} does and logs what it was asked for.
+ * A store for tests of statements: documents in maps, objects that merge when they are assigned, counters that are
+ * integers. It knows types only as far as {@link StructRow} does and logs what it was asked for.
  */
 final class MapStore implements Target, Source {
     private final SortedMap<String, SortedMap<DocumentId, Value.Struct>> collections = new TreeMap<>();

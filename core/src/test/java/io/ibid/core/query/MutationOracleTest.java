@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Generated mutations on the real store, with its real indexes, do to the documents what the reference says, answer what it says, and
- * what is then selected by whatever index is what a naive evaluator finds in a naive store.
+ * Generated mutations on the real store, with its real indexes, do to the documents what the reference says, answer
+ * what it says, and what is then selected by whatever index is what a naive evaluator finds in a naive store.
  */
 @Tag("slow")
 public class MutationOracleTest {
@@ -137,7 +137,10 @@ public class MutationOracleTest {
         }
     }
 
-    /** The naive store afterwards; null if only the reference came to an operand that is too large, so that it has no result to compare. */
+    /**
+     * The naive store afterwards; null if only the reference came to an operand that is too large, so that it has no
+     * result to compare.
+     */
     private @Nullable NaiveStore mutate(
             String text, boolean strict, NaiveStore before, OracleDatabase database, String place) {
         List<Answer> answers = new ArrayList<>();

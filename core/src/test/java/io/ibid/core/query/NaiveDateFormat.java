@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats of dates in both styles, for {@link NaiveDates}: printing replaces the fields, reading makes a regular expression of them. */
+/**
+ * Formats of dates in both styles, for {@link NaiveDates}: printing replaces the fields, reading makes a regular
+ * expression of them.
+ */
 final class NaiveDateFormat {
     private static final Pattern WORDS = Pattern.compile("YYYY|MM|DD|hh|mm|sss|ss|TZD|TZN");
     private static final Pattern PERCENTS = Pattern.compile("%(?::z|[YmdHMSfzZjbBaA%])");

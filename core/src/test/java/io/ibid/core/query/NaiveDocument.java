@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A document of one writer as the reference tells of it: under each name a value of each type, each with the time of its last write. */
+/**
+ * A document of one writer as the reference tells of it: under each name a value of each type, each with the time of
+ * its last write.
+ */
 final class NaiveDocument {
     private static final long NEVER = -1;
     /** Which is shown when two were written at one time. */

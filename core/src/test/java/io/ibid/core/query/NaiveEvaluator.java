@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the parser's tree as the reference describes it, node by node, without binding, compiling or planning; of the engine it uses
- * nothing but the tree and the values. What it lacks in speed it gains in being plain to see.
+ * Evaluates the parser's tree as the reference describes it, node by node, without binding, compiling or planning; of
+ * the engine it uses nothing but the tree and the values. What it lacks in speed it gains in being plain to see.
  */
 final class NaiveEvaluator {
     /** What {@code clock()} answers. */

@@ -21,7 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The functions as the reference lists them, written a second time and as plainly as possible, for {@link NaiveEvaluator}. */
+/**
+ * The functions as the reference lists them, written a second time and as plainly as possible, for
+ * {@link NaiveEvaluator}.
+ */
 final class NaiveFunctions {
     private static final List<String> CHOOSING = List.of(
             "coalesce",
@@ -47,7 +50,10 @@ final class NaiveFunctions {
         }
     }
 
-    /** A function's result passes its limit. The reference evaluates every operand of AND and OR, and the engine may stop earlier. */
+    /**
+     * A function's result passes its limit. The reference evaluates every operand of AND and OR, and the engine may
+     * stop earlier.
+     */
     static final class TooLarge extends Refusal {
         TooLarge(String what) {
             super(what);

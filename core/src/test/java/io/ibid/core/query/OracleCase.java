@@ -44,7 +44,9 @@ final class OracleCase {
         return cases(from, to, OracleCase::filled, SelectCases::select);
     }
 
-    /** Cases in which the order is that of an index behind each of several values, so that its spans have to be merged. */
+    /**
+     * Cases in which the order is that of an index behind each of several values, so that its spans have to be merged.
+     */
     static Iterable<OracleCase> merging(long from, long to) {
         return cases(from, to, OracleCase::filledForMerging, SelectCases::merging);
     }
@@ -135,7 +137,9 @@ final class OracleCase {
         return executed != null ? executed : planned().plan(estimating(store));
     }
 
-    /** Of each third case the planner is told odd numbers of documents and entries, so that every way to them is taken. */
+    /**
+     * Of each third case the planner is told odd numbers of documents and entries, so that every way to them is taken.
+     */
     private Source estimating(Source source) {
         return seed % 3 == 0 ? new OddEstimates(source, seed) : source;
     }

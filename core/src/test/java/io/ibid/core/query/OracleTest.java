@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The engine and the naive evaluator give the same rows for generated SELECTs over generated documents, whatever indexes there are and
- * whatever is made of them.
+ * The engine and the naive evaluator give the same rows for generated SELECTs over generated documents, whatever
+ * indexes there are and whatever is made of them.
  */
 @Tag("slow")
 public class OracleTest {

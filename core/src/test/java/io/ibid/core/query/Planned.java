@@ -17,7 +17,10 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A statement taken apart between its planning and its execution, so that tests can look at the plan, or run another one. */
+/**
+ * A statement taken apart between its planning and its execution, so that tests can look at the plan, or run another
+ * one.
+ */
 record Planned(String text, Selection selection, Scope scope) {
 
     static Planned of(String text, StatementOptions options, Value.Struct arguments, Limits limits) {

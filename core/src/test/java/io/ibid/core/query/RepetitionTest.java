@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Whatever a statement may have many of, ten thousand times. Random texts are too short to find a plan, a row or an error that takes time by the
- * square; here that would be minutes.
+ * Whatever a statement may have many of, ten thousand times. Random texts are too short to find a plan, a row or an
+ * error that takes time by the square; here that would be minutes.
  */
 @Tag("slow")
 class RepetitionTest {

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generated statements with restricted permissions, on the real store with 0 to 4 indexes. A statement's whole outcome (rows, their order,
- * written ids, warnings, error text and plan) is the same as on a copy that holds only the readable documents, and its rows are right for
- * that copy.
+ * Generated statements with restricted permissions, on the real store with 0 to 4 indexes. A statement's whole outcome
+ * (rows, their order, written ids, warnings, error text and plan) is the same as on a copy that holds only the readable
+ * documents, and its rows are right for that copy.
  */
 @Tag("slow")
 class RestrictedOracleTest {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A statement can be stopped, or be refused more memory, at each of its steps; it closes its cursors and gives all memory back. */
+/**
+ * A statement can be stopped, or be refused more memory, at each of its steps; it closes its cursors and gives all
+ * memory back.
+ */
 class StoppedStatementTest {
     private static final int DOCUMENTS = 300;
     private static final String STOPPED = "the statement was stopped";

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.UnaryOperator;
 
-/** Tests written as lines of {@code input => expected output}; empty lines and lines that begin with # are for the reader. */
+/**
+ * Tests written as lines of {@code input => expected output}; empty lines and lines that begin with # are for the
+ * reader.
+ */
 final class Table {
 
     private Table() {}

@@ -157,8 +157,9 @@ class EvictionTest {
     }
 
     /**
-     * The story behind the rule. The author forgets what it wrote and writes again; one replica knows both lives, another only the
-     * second one. With the rule off, the second life's vector claims events that it does not have, and the two never agree.
+     * The story behind the rule. The author forgets what it wrote and writes again; one replica knows both lives,
+     * another only the second one. With the rule off, the second life's vector claims events that it does not have, and
+     * the two never agree.
      */
     @Test
     void forgetting_and_writing_again_loses_nothing_and_under_the_old_actor_it_would() {

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random transactions, units of a second store, crashes and redeliveries, with feeds that begin at any time. A consumer replays each feed, and
- * must pass through exactly the values that the store's documents had.
+ * Random transactions, units of a second store, crashes and redeliveries, with feeds that begin at any time. A consumer
+ * replays each feed, and must pass through exactly the values that the store's documents had.
  */
 class FeedModelTest {
 

@@ -78,7 +78,10 @@ public class IndexSortTest {
         assertThat(limits.steps).isLessThan(5 * 300);
     }
 
-    /** Scans remember the written entries that they have skipped; rollbacks, long values and other spans must not confuse them. */
+    /**
+     * Scans remember the written entries that they have skipped; rollbacks, long values and other spans must not
+     * confuse them.
+     */
     @Test
     @Tag("slow")
     void a_transaction_that_drains_an_index_reads_what_a_scan_reads() {
@@ -142,7 +145,9 @@ public class IndexSortTest {
         assertThatThrownBy(() -> ids(BY_INDEX + " LIMIT 1", limits)).hasMessage("cancelled");
     }
 
-    /** Keys that share beginnings of any length, and objects that a definition hides, come as they do without the index. */
+    /**
+     * Keys that share beginnings of any length, and objects that a definition hides, come as they do without the index.
+     */
     public static void compareWithScan(long seed) {
         Random random = new Random(seed);
         IndexSortTest test = new IndexSortTest();

@@ -212,7 +212,10 @@ class RetainedDocumentsTest {
         assertThat(store.check()).extracting(Finding::table).containsExactly("retained", "retained");
     }
 
-    /** The witness is a remote peer that gets every committed state at once: the store must be able to give it as much at the end. */
+    /**
+     * The witness is a remote peer that gets every committed state at once: the store must be able to give it as much
+     * at the end.
+     */
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(booleans = {false, true})

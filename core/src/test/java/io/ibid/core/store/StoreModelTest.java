@@ -109,7 +109,10 @@ class StoreModelTest {
         return builder.build();
     }
 
-    /** Three stores write everything there is and exchange units by commit, with restarts between: equal vectors, equal documents. */
+    /**
+     * Three stores write everything there is and exchange units by commit, with restarts between: equal vectors, equal
+     * documents.
+     */
     @Test
     @Tag("slow")
     void stores_that_exchange_units_agree_in_the_end() {

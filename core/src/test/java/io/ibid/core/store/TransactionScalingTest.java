@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ten times the statements take about ten times the work. Work is counted in allocated bytes, which a busy machine does not change. */
+/**
+ * Ten times the statements take about ten times the work. Work is counted in allocated bytes, which a busy machine does
+ * not change.
+ */
 class TransactionScalingTest {
     private static final int FEW = 100;
     private static final long NEVER_SPILLS = Long.MAX_VALUE / 2;

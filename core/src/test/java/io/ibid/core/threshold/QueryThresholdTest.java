@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Reads give the same results on both sides of every tunable threshold, and every limit is enforced where it is declared. */
+/**
+ * Reads give the same results on both sides of every tunable threshold, and every limit is enforced where it is
+ * declared.
+ */
 @Tag("slow")
 class QueryThresholdTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 24;

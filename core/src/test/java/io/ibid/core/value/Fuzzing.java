@@ -6,7 +6,9 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Feeds a decoder with damaged and random input: it may accept, or throw {@link MalformedException}, and nothing else. */
+/**
+ * Feeds a decoder with damaged and random input: it may accept, or throw {@link MalformedException}, and nothing else.
+ */
 public final class Fuzzing {
 
     /** Rounds of one fuzz test: many more with {@code -Dibid.long=true}. */

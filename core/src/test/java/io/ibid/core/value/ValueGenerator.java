@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Random values of every kind, from a seed: nested, with the numbers, texts and names where implementations go wrong. Small pools of
- * names, texts and numbers make equal and nearly equal values likely, which is where orders and merges go wrong.
+ * Random values of every kind, from a seed: nested, with the numbers, texts and names where implementations go wrong.
+ * Small pools of names, texts and numbers make equal and nearly equal values likely, which is where orders and merges
+ * go wrong.
  */
 public final class ValueGenerator {
 

@@ -52,7 +52,9 @@ record Announcement(PeerKey peer, long syncGroup, int port, List<InetAddress> ad
         return bytes;
     }
 
-    /** Where to dial the peer. A link-local IPv6 address gets the interface that received the announcement as its scope. */
+    /**
+     * Where to dial the peer. A link-local IPv6 address gets the interface that received the announcement as its scope.
+     */
     List<PeerAddress> addressesOn(String network) {
         return addresses.stream()
                 .map(address -> address instanceof Inet6Address && address.isLinkLocalAddress()

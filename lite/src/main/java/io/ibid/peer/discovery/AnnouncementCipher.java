@@ -22,14 +22,16 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns an {@link Announcement} into a DNS-SD service that only the peers of the same database and credential can read or forge.
+ * Turns an {@link Announcement} into a DNS-SD service that only the peers of the same database and credential can read
+ * or forge.
  *
- * <p>The service has a random name, and one TXT attribute for each of the peer's secrets. The attribute is the announcement under AES-GCM,
- * with a key derived from the secret, the name and the database id, followed by a MAC that does not depend on the database id. The MAC tells
- * another database from another credential. Every announcement gets a new name and thus a new key, so the GCM nonce is constant.
+ * <p>The service has a random name, and one TXT attribute for each of the peer's secrets. The attribute is the
+ * announcement under AES-GCM, with a key derived from the secret, the name and the database id, followed by a MAC that
+ * does not depend on the database id. The MAC tells another database from another credential. Every announcement gets a
+ * new name and thus a new key, so the GCM nonce is constant.
  *
- * <p>This hides the mesh from strangers and keeps their floods out of the table of neighbours. It does not authenticate a connection; TLS
- * does. Immutable.
+ * <p>This hides the mesh from strangers and keeps their floods out of the table of neighbours. It does not authenticate
+ * a connection; TLS does. Immutable.
  */
 final class AnnouncementCipher {
     private static final int NAME_BYTES = 8;
@@ -84,7 +86,9 @@ final class AnnouncementCipher {
         }
     }
 
-    /** Tries each secret on each known attribute, because the CA that one peer calls the next may be another's only one. */
+    /**
+     * Tries each secret on each known attribute, because the CA that one peer calls the next may be another's only one.
+     */
     Reading open(String name, Map<String, String> attributes) {
         Reading reading = Unreadable.OTHER_CREDENTIAL;
         for (String attribute : Membership.ATTRIBUTES) {

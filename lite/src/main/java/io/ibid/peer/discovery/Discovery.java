@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running DNS-SD publisher and browser for the services of type {@link #SERVICE_TYPE}. An implementation follows the network interfaces by
- * itself, as they come, go and change their addresses. A platform with its own service, such as Android's NsdManager, implements this
- * interface. Any thread.
+ * A running DNS-SD publisher and browser for the services of type {@link #SERVICE_TYPE}. An implementation follows the
+ * network interfaces by itself, as they come, go and change their addresses. A platform with its own service, such as
+ * Android's NsdManager, implements this interface. Any thread.
  */
 public interface Discovery extends AutoCloseable {
     String SERVICE_TYPE = "_ibid._tcp.local.";
@@ -32,7 +32,8 @@ public interface Discovery extends AutoCloseable {
      * The state of discovery on one network interface.
      *
      * @param addresses the addresses that this peer announces there
-     * @param hearsItself whether this peer has received its own announcement; if not, a firewall on this machine drops multicast
+     * @param hearsItself whether this peer has received its own announcement; if not, a firewall on this machine drops
+     *     multicast
      * @param error why multicast cannot be sent or received there; null if it can
      */
     record Network(
@@ -44,7 +45,10 @@ public interface Discovery extends AutoCloseable {
 
     /** The peer's side of discovery. Its methods do not block, and are called one at a time. */
     interface Client {
-        /** Returns a new service to publish on an interface with these addresses. Called again when they change, and after sleep. */
+        /**
+         * Returns a new service to publish on an interface with these addresses. Called again when they change, and
+         * after sleep.
+         */
         Service describe(List<InetAddress> addresses);
 
         /**
@@ -59,7 +63,10 @@ public interface Discovery extends AutoCloseable {
     /** The interfaces in use. */
     List<Network> networks();
 
-    /** Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at once. */
+    /**
+     * Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at
+     * once.
+     */
     default void setPollInterval(long intervalMs) {}
 
     /** Announces and browses anew on every interface, because packets may have been dropped until now. */

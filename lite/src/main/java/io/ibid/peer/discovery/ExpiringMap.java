@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A bounded map whose entries expire. When it is full it rejects new keys, so a flood never displaces an entry. Not thread-safe. */
+/**
+ * A bounded map whose entries expire. When it is full it rejects new keys, so a flood never displaces an entry. Not
+ * thread-safe.
+ */
 final class ExpiringMap<K, V> {
     private record Entry<V>(V value, long expiresAtMs) {}
 

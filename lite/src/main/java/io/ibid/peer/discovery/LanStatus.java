@@ -32,10 +32,11 @@ public record LanStatus(
      * The announcements that are valid now. Only neighbours are dialled.
      *
      * @param neighbours peers with this peer's credential, database and sync group
-     * @param otherSyncGroups the sync groups of peers with this peer's credential and database, apart from its own, in ascending order
+     * @param otherSyncGroups the sync groups of peers with this peer's credential and database, apart from its own, in
+     *     ascending order
      * @param otherDatabases announcements with this peer's shared key, for another database
-     * @param otherCredentials announcements with another shared key, or with a certificate from another server or database. Their database
-     *     is hidden from this peer.
+     * @param otherCredentials announcements with another shared key, or with a certificate from another server or
+     *     database. Their database is hidden from this peer.
      */
     public record Census(int neighbours, List<Long> otherSyncGroups, int otherDatabases, int otherCredentials) {
         public static final Census EMPTY = new Census(0, List.of(), 0, 0);
@@ -46,7 +47,10 @@ public record LanStatus(
         return new LanStatus(state, null, 0, List.of(), Census.EMPTY);
     }
 
-    /** The status of running discovery. Loopback works almost always, so its success counts only when there is no other interface. */
+    /**
+     * The status of running discovery. Loopback works almost always, so its success counts only when there is no other
+     * interface.
+     */
     public static LanStatus of(int port, List<Discovery.Network> networks, Census census) {
         if (networks.isEmpty()) {
             return new LanStatus(State.NO_INTERFACE, null, port, networks, census);

@@ -12,11 +12,13 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which mesh a peer belongs to. Two peers are neighbours if they have the database id, the sync group and one secret in common.
+ * Which mesh a peer belongs to. Two peers are neighbours if they have the database id, the sync group and one secret in
+ * common.
  *
  * @param secrets by the name of the TXT attribute that each one encrypts
- * @param legacySecrets the public keys of the CAs, by which a neighbour announces a login that release 0.2.0 has issued or stored. Strangers may
- *     know them. Empty if this peer's own login is such a one, or if it ignores those neighbours
+ * @param legacySecrets the public keys of the CAs, by which a neighbour announces a login that release 0.2.0 has issued
+ *     or stored. Strangers may know them. Empty if this peer's own login is such a one, or if it ignores those
+ *     neighbours
  */
 public record Membership(
         PeerKey self,

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
- * Remembers across restarts where the neighbours were last heard, and the port at which they know this peer. The file is only a hint: if it
- * is lost or damaged, discovery waits for multicast. Not thread-safe.
+ * Remembers across restarts where the neighbours were last heard, and the port at which they know this peer. The file
+ * is only a hint: if it is lost or damaged, discovery waits for multicast. Not thread-safe.
  */
 public final class NeighbourFile {
     private static final Logger log = Logs.of(NeighbourFile.class);
@@ -61,8 +61,8 @@ public final class NeighbourFile {
     }
 
     /**
-     * Records this device's IP addresses, and drops the port if none has stayed. No neighbour can then reach the port that it remembers, and a
-     * stranger could recognize the device by it.
+     * Records this device's IP addresses, and drops the port if none has stayed. No neighbour can then reach the port
+     * that it remembers, and a stranger could recognize the device by it.
      *
      * @return whether the port was dropped
      */

@@ -27,8 +27,8 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes this peer's announcements, and sorts those of others into neighbours and foreigners. Each kind has its own bounded table, so
- * announcements from outside the mesh cannot crowd out a neighbour. Thread-safe.
+ * Makes this peer's announcements, and sorts those of others into neighbours and foreigners. Each kind has its own
+ * bounded table, so announcements from outside the mesh cannot crowd out a neighbour. Thread-safe.
  */
 public final class NeighbourTable implements Discovery.Client {
     private record Key(String network, String name) {}
@@ -60,7 +60,8 @@ public final class NeighbourTable implements Discovery.Client {
 
     /**
      * @param port the TCP port to announce
-     * @param onChange runs when a neighbour's announcement arrives or is withdrawn, but not when it expires; must not block
+     * @param onChange runs when a neighbour's announcement arrives or is withdrawn, but not when it expires; must not
+     *     block
      */
     public NeighbourTable(Membership membership, int port, LongSupplier monotonicMs, Runnable onChange) {
         this.membership = membership;
@@ -103,7 +104,8 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /**
-     * An interface with none of these addresses may be on another network, so only members can read the port there. See {@link NeighbourFile#moveTo}.
+     * An interface with none of these addresses may be on another network, so only members can read the port there. See
+     * {@link NeighbourFile#moveTo}.
      *
      * @return whether the announcements must be made anew
      */
@@ -117,7 +119,8 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /**
-     * Strangers may know the public key of a CA, so this peer uses it only while it hears a peer that has no other secret.
+     * Strangers may know the public key of a CA, so this peer uses it only while it hears a peer that has no other
+     * secret.
      *
      * @return whether the announcements must be made anew
      */
@@ -166,7 +169,10 @@ public final class NeighbourTable implements Discovery.Client {
         return false;
     }
 
-    /** Loopback addresses come first because they outlast changes of the network, then those that were announced most recently. */
+    /**
+     * Loopback addresses come first because they outlast changes of the network, then those that were announced most
+     * recently.
+     */
     public synchronized List<Neighbour> neighbours() {
         Map<PeerKey, Set<PeerAddress>> addresses = new LinkedHashMap<>();
         neighbours.values(monotonicMs.getAsLong()).reversed().stream()

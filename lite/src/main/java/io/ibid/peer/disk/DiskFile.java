@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open twice, because each of Java's ways to a file lacks something: a {@code FileChannel} is closed when a thread is interrupted that
- * uses it, and threads of the application do; a {@link RandomAccessFile} forces the file's times to the disk as well, and the
- * asynchronous channel writes on a thread of its own.
+ * Open twice, because each of Java's ways to a file lacks something: a {@code FileChannel} is closed when a thread is
+ * interrupted that uses it, and threads of the application do; a {@link RandomAccessFile} forces the file's times to
+ * the disk as well, and the asynchronous channel writes on a thread of its own.
  */
 final class DiskFile implements OpenFile {
     private final Path file;

@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of the file system, which must exist. It notices what others do to it while a store is open there. Thread-safe.
+ * A directory of the file system, which must exist. It notices what others do to it while a store is open there.
+ * Thread-safe.
  *
- * <p>Once the directory is no longer in its place, no file is opened or deleted. If only a file is lost, {@link #verify} fails but the directory stays
- * usable, so that closing the store can still save what it has in memory.
+ * <p>Once the directory is no longer in its place, no file is opened or deleted. If only a file is lost,
+ * {@link #verify} fails but the directory stays usable, so that closing the store can still save what it has in memory.
  */
 public final class DiskFolder implements Folder {
     /** A write that follows a verification so closely is not worth another. Its fsync is verified in any case. */
@@ -47,7 +48,10 @@ public final class DiskFolder implements Folder {
         this.isDurable = isDurable;
     }
 
-    /** For a store that confirms nothing. It may have no file open, and then not every file system keeps the directory's inode. */
+    /**
+     * For a store that confirms nothing. It may have no file open, and then not every file system keeps the directory's
+     * inode.
+     */
     public static DiskFolder scratch(Path directory) {
         return new DiskFolder(directory, false);
     }
@@ -118,7 +122,10 @@ public final class DiskFolder implements Folder {
         DurableDirectory.sync(directory);
     }
 
-    /** @throws FilesLostException if the path no longer leads to the directory that was opened, or if another process may have opened it */
+    /**
+     * @throws FilesLostException if the path no longer leads to the directory that was opened, or if another process
+     *     may have opened it
+     */
     public FileStamp requireInPlace() throws IOException {
         FilesLostException earlier = displacement;
         if (earlier != null) {

@@ -13,8 +13,8 @@ public final class DurableDirectory {
     private DurableDirectory() {}
 
     /**
-     * Syncs the names in a directory. Does nothing where directories cannot be opened, which is where the file system cares for its names
-     * itself (Windows). Safe on an interrupted thread, unlike a {@code FileChannel}.
+     * Syncs the names in a directory. Does nothing where directories cannot be opened, which is where the file system
+     * cares for its names itself (Windows). Safe on an interrupted thread, unlike a {@code FileChannel}.
      */
     public static void sync(Path directory) throws IOException {
         if (isPosix(directory)) {
@@ -37,7 +37,9 @@ public final class DurableDirectory {
         create(directory, new FileAttribute<?>[0]);
     }
 
-    /** As {@link #create(Path)}; a directory that this call creates is closed to other users, but not those above it. */
+    /**
+     * As {@link #create(Path)}; a directory that this call creates is closed to other users, but not those above it.
+     */
     public static void createPrivate(Path directory) throws IOException {
         if (isPosix(directory)) {
             create(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -57,7 +57,10 @@ public final class DurableFile {
         }
     }
 
-    /** Creates an empty file, restricted to its owner by permissions or, on Windows, by an access control list. FAT has neither. */
+    /**
+     * Creates an empty file, restricted to its owner by permissions or, on Windows, by an access control list. FAT has
+     * neither.
+     */
     public static void createOwnerOnly(Path file) throws IOException {
         if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

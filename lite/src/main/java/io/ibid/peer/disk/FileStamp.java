@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one {@code stat} tells of a file or directory.
  *
- * @param key the device and inode, which are unique and stable only while the file is open. Null on Windows, which lets nobody remove or rename an
- *     open file
+ * @param key the device and inode, which are unique and stable only while the file is open. Null on Windows, which lets
+ *     nobody remove or rename an open file
  */
 public record FileStamp(@Nullable Object key, long size, FileTime modified) {
     /** Null if nothing has that path. */

@@ -8,13 +8,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps this process from writing into a folder that only has the name of one that it has locked. Files are opened by their path, and after a
- * rename that path may lead into another folder. So whoever creates, replaces or deletes a file passes {@link #check} first. Thread-safe.
+ * Keeps this process from writing into a folder that only has the name of one that it has locked. Files are opened by
+ * their path, and after a rename that path may lead into another folder. So whoever creates, replaces or deletes a file
+ * passes {@link #check} first. Thread-safe.
  */
 public final class FolderFence implements AutoCloseable {
     private static final Map<Path, List<FolderFence>> FENCES = new ConcurrentHashMap<>();
 
-    /** A condition for writing below a folder. It runs before each confirmation, so it must be cheap. The log's files pass it too, so it holds no lock while it logs. */
+    /**
+     * A condition for writing below a folder. It runs before each confirmation, so it must be cheap. The log's files
+     * pass it too, so it holds no lock while it logs.
+     */
     @FunctionalInterface
     public interface Check {
         /** @throws FilesLostException if the condition is broken for good */

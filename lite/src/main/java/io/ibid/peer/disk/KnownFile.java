@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What this process knows of a file that a store relies on, to tell whether another one has changed it. Thread-safe.
  *
- * <p>A file that is overwritten in place keeps its inode, and perhaps its length. So the beginning of the store's own last overwrite is kept as a
- * witness, and read back before the next. Files that only grow need none: an older version of them is shorter.
+ * <p>A file that is overwritten in place keeps its inode, and perhaps its length. So the beginning of the store's own
+ * last overwrite is kept as a witness, and read back before the next. Files that only grow need none: an older version
+ * of them is shorter.
  */
 final class KnownFile {
     private static final int WITNESS_BYTES = 64;

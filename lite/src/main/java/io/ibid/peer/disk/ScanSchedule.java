@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from one {@code stat} of a directory whether its files must be looked at. Removing or renaming a file changes the directory's time. That
- * time has a coarse clock, so it is trusted only once it has stood still for longer than a tick, as in Git's index. For one thread at a time.
+ * Decides from one {@code stat} of a directory whether its files must be looked at. Removing or renaming a file changes
+ * the directory's time. That time has a coarse clock, so it is trusted only once it has stood still for longer than a
+ * tick, as in Git's index. For one thread at a time.
  */
 public final class ScanSchedule {
     /** Longer than a tick of the kernel's clock. */

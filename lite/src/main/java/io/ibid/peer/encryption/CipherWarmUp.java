@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 
 /**
- * HotSpot uses the processor's AES instructions only in code that C2 has compiled, and C2 waits for thousands of calls, whatever their
- * size. Until then the cipher is more than ten times slower. So once a process shows that it has much to seal or open, a thread makes these
- * calls with tiny messages.
+ * HotSpot uses the processor's AES instructions only in code that C2 has compiled, and C2 waits for thousands of calls,
+ * whatever their size. Until then the cipher is more than ten times slower. So once a process shows that it has much to
+ * seal or open, a thread makes these calls with tiny messages.
  */
 final class CipherWarmUp {
     private static final int ROUNDS = 10_000;

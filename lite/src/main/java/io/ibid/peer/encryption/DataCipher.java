@@ -16,10 +16,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seals the data of one folder, backup or temporary file under a random data key. {@link #NONE} passes everything through. Thread-safe.
+ * Seals the data of one folder, backup or temporary file under a random data key. {@link #NONE} passes everything
+ * through. Thread-safe.
  *
- * <p>The data key itself encrypts nothing. Each message and each file of a store has a key of its own, derived from a random salt and from a
- * context that says where it belongs. No counter is stored, so neither a crash nor a copy of the folder can repeat a nonce.
+ * <p>The data key itself encrypts nothing. Each message and each file of a store has a key of its own, derived from a
+ * random salt and from a context that says where it belongs. No counter is stored, so neither a crash nor a copy of the
+ * folder can repeat a nonce.
  */
 public final class DataCipher {
     public static final DataCipher NONE = new DataCipher(null, null);

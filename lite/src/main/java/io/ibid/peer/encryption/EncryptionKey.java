@@ -48,7 +48,8 @@ public final class EncryptionKey {
 
     /**
      * @param subject begins the message of an error, such as "the database in /data"
-     * @throws IbidException {@code encryption/metadata-corrupt}, {@code encryption/unsupported-scheme} or {@code encryption/key-invalid}
+     * @throws IbidException {@code encryption/metadata-corrupt}, {@code encryption/unsupported-scheme} or
+     *     {@code encryption/key-invalid}
      */
     public DataCipher unwrap(byte[] wrapped, String subject) {
         int end = wrapped.length - Integer.BYTES;

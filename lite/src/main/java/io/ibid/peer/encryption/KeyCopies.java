@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The rule for the two files that hold a folder's wrapped data key. Either one opens the folder, and the caller then rewrites the other if it
- * differs. A rotation replaces the first and then the second, so after a crash between the two both keys open the folder, until one has.
+ * The rule for the two files that hold a folder's wrapped data key. Either one opens the folder, and the caller then
+ * rewrites the other if it differs. A rotation replaces the first and then the second, so after a crash between the two
+ * both keys open the folder, until one has.
  */
 public final class KeyCopies {
     /** Release 0.3.0 knows only the first. */
@@ -23,9 +24,10 @@ public final class KeyCopies {
 
     /**
      * @param first the content of the first file; empty if it is missing
-     * @param isRight whether a data key opens the folder's other files. It is asked only if the copies differ, as when one is from before a
-     *     re-encryption
-     * @throws IbidException as {@link EncryptionKey#unwrap}; {@code encryption/metadata-corrupt} only if both copies are damaged
+     * @param isRight whether a data key opens the folder's other files. It is asked only if the copies differ, as when
+     *     one is from before a re-encryption
+     * @throws IbidException as {@link EncryptionKey#unwrap}; {@code encryption/metadata-corrupt} only if both copies
+     *     are damaged
      */
     public static Unwrapped unwrap(
             EncryptionKey key, byte[] first, byte[] second, String subject, Predicate<DataCipher> isRight) {

@@ -16,8 +16,8 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log files, in which each line is a message in base64url with a final period. So such a file can still be appended to, read from its end
- * and thinned out, and a crash costs one line. Without encryption, lines pass through.
+ * Log files, in which each line is a message in base64url with a final period. So such a file can still be appended to,
+ * read from its end and thinned out, and a crash costs one line. Without encryption, lines pass through.
  */
 public final class SealedLines {
     private static final String CONTEXT = "line";
@@ -46,7 +46,10 @@ public final class SealedLines {
         return stored.isEmpty() ? null : cipher.openText(CONTEXT, stored.substring(0, stored.length() - 1));
     }
 
-    /** Of a line that does not open: true if it was written completely, false if a crash or a full disk has cut it short. */
+    /**
+     * Of a line that does not open: true if it was written completely, false if a crash or a full disk has cut it
+     * short.
+     */
     public static boolean isDamaged(DataCipher cipher, String stored) {
         return stored.contains(END) || openWithoutEnd(cipher, stored) != null;
     }

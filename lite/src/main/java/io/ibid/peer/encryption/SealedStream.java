@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** A stream as numbered messages of 64 KiB. Only the last one is shorter, and may be empty, so a truncated stream is detected. */
+/**
+ * A stream as numbered messages of 64 KiB. Only the last one is shorter, and may be empty, so a truncated stream is
+ * detected.
+ */
 final class SealedStream {
     static final int SEGMENT_BYTES = 64 << 10;
 

@@ -13,7 +13,8 @@ public interface StoreEngine {
     /**
      * Opens the durable storage in the directory, and creates both if they are absent.
      *
-     * @throws IbidException {@code store/corrupt} when a file is damaged, {@code store/backend} when the directory cannot be used
+     * @throws IbidException {@code store/corrupt} when a file is damaged, {@code store/backend} when the directory
+     *     cannot be used
      */
     Storage open(Path directory, Profile profile);
 
@@ -24,7 +25,8 @@ public interface StoreEngine {
     Storage scratch(Path directory);
 
     /**
-     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Drops nothing from the damaged files.
+     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Drops nothing from the
+     * damaged files.
      *
      * @param target absent or empty
      */

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code system:logs}: the latest lines of this process's log, the oldest first. It is empty if no log files are kept. Any thread. */
+/**
+ * {@code system:logs}: the latest lines of this process's log, the oldest first. It is empty if no log files are kept.
+ * Any thread.
+ */
 public final class LogCollection implements SystemCollection {
     public static final String NAME = "logs";
 

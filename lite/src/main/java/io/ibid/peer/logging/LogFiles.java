@@ -32,8 +32,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log files of one folder, JSON lines: one that grows, {@code ibid.log}, and the ones before it, compressed. A file ends as the
- * {@link LogRotation} says; the oldest are deleted. A disk that fails costs lines and nothing else. Any thread.
+ * The log files of one folder, JSON lines: one that grows, {@code ibid.log}, and the ones before it, compressed. A file
+ * ends as the {@link LogRotation} says; the oldest are deleted. A disk that fails costs lines and nothing else. Any
+ * thread.
  */
 final class LogFiles implements AutoCloseable {
 
@@ -129,7 +130,10 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** Later than the newest file's also after the clock was set back, since files are exported and deleted in the order of their names. */
+    /**
+     * Later than the newest file's also after the clock was set back, since files are exported and deleted in the order
+     * of their names.
+     */
     private Instant nextStamp(List<Path> rotated) {
         Instant now = clock.instant();
         if (rotated.isEmpty()) {

@@ -14,7 +14,10 @@ public record LogLine(
         String target,
         String message,
         @Nullable Throwable failure) {
-    /** Such as {@code 2026-01-31T09:05:00.000120+00:00}. A {@code DateTimeFormatter} would add the JDK's calendars to the Wasm. */
+    /**
+     * Such as {@code 2026-01-31T09:05:00.000120+00:00}. A {@code DateTimeFormatter} would add the JDK's calendars to
+     * the Wasm.
+     */
     private String timestamp() {
         String offset = time.getOffset().getTotalSeconds() == 0
                 ? "+00:00"

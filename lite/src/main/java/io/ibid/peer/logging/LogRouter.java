@@ -33,10 +33,10 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Where the log of this process goes once it has an embedded database. Each line of level DEBUG or above is put into the files of the
- * database that was opened last, among the encrypted ones if there are any.
- * A line that passes the minimum level goes to the application as well: to its callback, and to its SLF4J
- * provider, or to logcat or stderr when it has none. One per process; any thread.
+ * Where the log of this process goes once it has an embedded database. Each line of level DEBUG or above is put into
+ * the files of the database that was opened last, among the encrypted ones if there are any. A line that passes the
+ * minimum level goes to the application as well: to its callback, and to its SLF4J provider, or to logcat or stderr
+ * when it has none. One per process; any thread.
  */
 public final class LogRouter implements Logs.Sink {
     /** In the directory of a database, the folder with its log files. */

@@ -5,7 +5,10 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a limited number of tasks at a time, and queues the others. Unlike a fixed pool, it reuses an idle thread before it creates one. */
+/**
+ * Runs a limited number of tasks at a time, and queues the others. Unlike a fixed pool, it reuses an idle thread before
+ * it creates one.
+ */
 final class BoundedExecutor implements Executor {
     private final Executor threads;
     private final Queue<Runnable> waiting = new ArrayDeque<>();

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
-/** An action that runs once: on request, or when its owner has become unreachable. Stands in for {@code java.lang.ref.Cleaner}. Thread-safe. */
+/**
+ * An action that runs once: on request, or when its owner has become unreachable. Stands in for
+ * {@code java.lang.ref.Cleaner}. Thread-safe.
+ */
 public final class Cleanup extends PhantomReference<Object> {
     private static final Logger log = Logs.of(Cleanup.class);
     private static final long IDLE_MS = 60_000;

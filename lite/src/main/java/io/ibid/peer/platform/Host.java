@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The operating system around the application. The defaults are those of a JVM, and {@code ibid-android} installs its own host before the
- * application's code runs. Thread-safe.
+ * The operating system around the application. The defaults are those of a JVM, and {@code ibid-android} installs its
+ * own host before the application's code runs. Thread-safe.
  */
 public class Host {
     private static volatile Host current = new Host();
@@ -41,7 +41,10 @@ public class Host {
         return null;
     }
 
-    /** The parent of relative persistence directories. Null on Android until its host is installed, because only a Context knows it. */
+    /**
+     * The parent of relative persistence directories. Null on Android until its host is installed, because only a
+     * Context knows it.
+     */
     public @Nullable File rootDirectory() {
         return switch (operatingSystem()) {
             case "Android" -> null;
@@ -50,7 +53,9 @@ public class Host {
         };
     }
 
-    /** The heap that the memory budget plans with. All databases together keep at most five eighths of it. Read once. */
+    /**
+     * The heap that the memory budget plans with. All databases together keep at most five eighths of it. Read once.
+     */
     public long budgetedHeapBytes() {
         return Runtime.getRuntime().maxMemory();
     }

@@ -2,7 +2,10 @@ package io.ibid.peer.platform;
 
 import java.nio.file.Path;
 
-/** An open database, as its {@link Host} sees it. Calls may block, and have no effect once the database is closed. Thread-safe. */
+/**
+ * An open database, as its {@link Host} sees it. Calls may block, and have no effect once the database is closed.
+ * Thread-safe.
+ */
 public interface HostedDatabase {
     /** How much the host wants a database to spare the battery. */
     enum PowerState {
@@ -27,9 +30,15 @@ public interface HostedDatabase {
     /** Whether sync is active and mDNS is enabled. */
     boolean needsMulticast();
 
-    /** A database begins in the foreground. It {@linkplain #reconnect reconnects} when the new state allows more than the old one. */
+    /**
+     * A database begins in the foreground. It {@linkplain #reconnect reconnects} when the new state allows more than
+     * the old one.
+     */
     void setPowerState(PowerState state);
 
-    /** Ends the backoff of dials and logins, probes the open links, and restarts discovery, because the network may have changed. */
+    /**
+     * Ends the backoff of dials and logins, probes the open links, and restarts discovery, because the network may have
+     * changed.
+     */
     void reconnect();
 }

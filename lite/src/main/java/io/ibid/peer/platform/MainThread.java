@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the I/O of blocking calls off the {@linkplain Host#isMainThread main thread}, where Android throws at the first socket. The main
- * thread still waits for the result. Every other thread does the work itself.
+ * Keeps the I/O of blocking calls off the {@linkplain Host#isMainThread main thread}, where Android throws at the first
+ * socket. The main thread still waits for the result. Every other thread does the work itself.
  */
 public final class MainThread {
     private MainThread() {}

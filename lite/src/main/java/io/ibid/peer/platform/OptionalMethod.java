@@ -19,8 +19,9 @@ record OptionalMethod(Method method) {
     }
 
     /**
-     * Calls a setter of the class {@code Conscrypt}, if the socket or engine is from a Conscrypt outside the system that has it. Such a provider, as
-     * an app or Google Play installs it, may ignore the newer fields of {@code SSLParameters}.
+     * Calls a setter of the class {@code Conscrypt}, if the socket or engine is from a Conscrypt outside the system
+     * that has it. Such a provider, as an app or Google Play installs it, may ignore the newer fields of
+     * {@code SSLParameters}.
      */
     static <T> void tellConscrypt(String setter, Class<T> type, T connection, String[] values) {
         String name = connection.getClass().getName();

@@ -3,10 +3,11 @@ package io.ibid.peer.platform;
 import java.util.concurrent.Executor;
 
 /**
- * The services of the runtime that the SDK cannot call directly, because JDK 17 or Android's API 26 lacks them. Thread-safe.
+ * The services of the runtime that the SDK cannot call directly, because JDK 17 or Android's API 26 lacks them.
+ * Thread-safe.
  *
- * <p>An I/O thread mostly waits, for a socket or for the application. It is virtual from JDK 21 on, because a server has thousands of
- * links. Elsewhere it is a daemon thread of the system, so every caller bounds how many it starts.
+ * <p>An I/O thread mostly waits, for a socket or for the application. It is virtual from JDK 21 on, because a server
+ * has thousands of links. Elsewhere it is a daemon thread of the system, so every caller bounds how many it starts.
  */
 public interface Platform {
     static Platform current() {
@@ -23,9 +24,15 @@ public interface Platform {
     /** Returns an unstarted I/O thread, for a task that is joined or interrupted. */
     Thread newIoThread(String name, Runnable task);
 
-    /** Runs the task on an I/O thread, which may be reused afterwards. Without virtual threads it waits while 1,024 others run. */
+    /**
+     * Runs the task on an I/O thread, which may be reused afterwards. Without virtual threads it waits while 1,024
+     * others run.
+     */
     void startIo(String name, Runnable task);
 
-    /** Returns an executor of I/O threads. Without virtual threads it runs at most {@code threadsMax} tasks, and queues the others. */
+    /**
+     * Returns an executor of I/O threads. Without virtual threads it runs at most {@code threadsMax} tasks, and queues
+     * the others.
+     */
     Executor newIoExecutor(String name, int threadsMax);
 }

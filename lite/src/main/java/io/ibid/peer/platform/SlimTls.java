@@ -10,7 +10,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens a TLS 1.3 handshake to AES-128-GCM, X25519 and ECDSA on P-256, as far as the provider lets a program choose. */
+/**
+ * Shortens a TLS 1.3 handshake to AES-128-GCM, X25519 and ECDSA on P-256, as far as the provider lets a program choose.
+ */
 public final class SlimTls {
     /** The second is of TLS 1.2 and never offered. Without it, Conscrypt would not ask for an EC certificate. */
     private static final String[] SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"};

@@ -8,7 +8,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** TLS 1.3 with ALPN, which links between peers need. Android has both from API 29 on; below that the app brings Conscrypt. */
+/**
+ * TLS 1.3 with ALPN, which links between peers need. Android has both from API 29 on; below that the app brings
+ * Conscrypt.
+ */
 public enum TlsProvider {
     SYSTEM {
         @Override

@@ -4,7 +4,10 @@ import io.ibid.core.threshold.Threshold;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A timeout for a blocking call that has none of its own: unless it is closed in time, it runs an action that breaks the call. */
+/**
+ * A timeout for a blocking call that has none of its own: unless it is closed in time, it runs an action that breaks
+ * the call.
+ */
 public final class Watchdog implements AutoCloseable {
     private final CompletableFuture<Boolean> isInTime = new CompletableFuture<>();
 

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Sorts what a radio hears: queues the advertisements of neighbours for the loop, and only counts those of strangers. Thread-safe. */
+/**
+ * Sorts what a radio hears: queues the advertisements of neighbours for the loop, and only counts those of strangers.
+ * Thread-safe.
+ */
 final class Advertisements {
     record Heard(int prefix, String handle, int rssi) {}
 

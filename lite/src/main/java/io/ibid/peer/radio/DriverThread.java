@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Makes all calls of one driver, so that a driver that blocks or throws harms only its own radio. Callers state what the radio should do,
- * and this thread applies the latest state. A failure becomes a {@link Problem}, and the radio is reopened after a backoff.
+ * Makes all calls of one driver, so that a driver that blocks or throws harms only its own radio. Callers state what
+ * the radio should do, and this thread applies the latest state. A failure becomes a {@link Problem}, and the radio is
+ * reopened after a backoff.
  *
  * <p>Thread-safe. No method blocks.
  */

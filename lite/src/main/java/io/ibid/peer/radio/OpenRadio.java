@@ -21,7 +21,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One radio under one membership. It joins the core's {@link RadioScheduler}, on the loop, to the driver and to TLS. Thread-safe. */
+/**
+ * One radio under one membership. It joins the core's {@link RadioScheduler}, on the loop, to the driver and to TLS.
+ * Thread-safe.
+ */
 final class OpenRadio {
     private record FailedDial(String address, ConnectionFailure failure) {}
 

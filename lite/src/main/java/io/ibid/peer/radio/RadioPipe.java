@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
 /**
- * A driver's stream as a pipe for TLS. Each direction calls the driver on a platform thread of its own: a native call would pin the carrier
- * of a virtual thread, and closing must end a read or write even if the driver does not.
+ * A driver's stream as a pipe for TLS. Each direction calls the driver on a platform thread of its own: a native call
+ * would pin the carrier of a virtual thread, and closing must end a read or write even if the driver does not.
  */
 final class RadioPipe implements MessagePipe {
     private static final Logger log = Logs.of(RadioPipe.class);

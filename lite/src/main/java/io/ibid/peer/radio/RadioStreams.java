@@ -33,7 +33,10 @@ final class RadioStreams {
         return pipe;
     }
 
-    /** Strangers who connect and stay silent would fill the adapter, so a new stream displaces the oldest that has proved nothing. */
+    /**
+     * Strangers who connect and stay silent would fill the adapter, so a new stream displaces the oldest that has
+     * proved nothing.
+     */
     synchronized RadioPipe addAccepted(DittoByteStream stream) {
         unproven.removeIf(pipe -> pipe.isClosed() || pipe.sentBytes() > CHALLENGE_BYTES_MAX);
         if (RadioThreshold.RADIO_UNPROVEN_STREAMS.isReachedBy(unproven.size())) {

@@ -13,8 +13,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Writes and reads advertisements: a random nonce (4 bytes), the encrypted prefix of the peer key (3), and a MAC of both (3). Without the
- * secret, the database id and the sync group, a token looks random. Thread-safe.
+ * Writes and reads advertisements: a random nonce (4 bytes), the encrypted prefix of the peer key (3), and a MAC of
+ * both (3). Without the secret, the database id and the sync group, a token looks random. Thread-safe.
  */
 final class RadioTokens {
     private static final String ALGORITHM = "HmacSHA256";

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * One kind of radio as a transport of one database. Whatever changes, {@link #reconcile} compares what should run with what does. Nothing is
- * polled, and without a driver there is no thread. Any thread but the loop's.
+ * One kind of radio as a transport of one database. Whatever changes, {@link #reconcile} compares what should run with
+ * what does. Nothing is polled, and without a driver there is no thread. Any thread but the loop's.
  */
 public final class RadioTransport {
     private static final Logger log = Logs.of(RadioTransport.class);

@@ -6,9 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the address from which each token was first heard. A stranger can repeat a neighbour's token from ever new addresses, and would
- * attract nearly all dials. So the origin gets the first dial. The origin may itself be a stranger, or an address that the neighbour has
- * given up, so after a failure the other addresses get every second dial. Not thread-safe.
+ * Remembers the address from which each token was first heard. A stranger can repeat a neighbour's token from ever new
+ * addresses, and would attract nearly all dials. So the origin gets the first dial. The origin may itself be a
+ * stranger, or an address that the neighbour has given up, so after a failure the other addresses get every second
+ * dial. Not thread-safe.
  */
 final class TokenOrigins {
     private static final long NEVER = Long.MAX_VALUE;

@@ -1,4 +1,7 @@
-/** Turns a radio that only moves bytes into a transport: advertising tokens, the driver's lifecycle, dials and accepted streams. */
+/**
+ * Turns a radio that only moves bytes into a transport: advertising tokens, the driver's lifecycle, dials and accepted
+ * streams.
+ */
 @NullMarked
 package io.ibid.peer.radio;
 

@@ -51,8 +51,8 @@ public final class Device {
     }
 
     /**
-     * The content of the file or, where there is none as on macOS, the output of {@code uname -n}. {@code InetAddress.getLocalHost} would look
-     * the name up, which takes seconds without a network.
+     * The content of the file or, where there is none as on macOS, the output of {@code uname -n}.
+     * {@code InetAddress.getLocalHost} would look the name up, which takes seconds without a network.
      */
     static String systemName(Path hostnameFile) {
         try {

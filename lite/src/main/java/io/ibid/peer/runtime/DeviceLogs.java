@@ -2,7 +2,10 @@ package io.ibid.peer.runtime;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Starts this peer's part in uploading device logs: a server fetches them, and a device responds to requests for its log. Any thread. */
+/**
+ * Starts this peer's part in uploading device logs: a server fetches them, and a device responds to requests for its
+ * log. Any thread.
+ */
 final class DeviceLogs {
     private final OpenDatabase database;
     private final boolean isServer;

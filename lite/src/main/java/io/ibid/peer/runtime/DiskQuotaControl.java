@@ -7,8 +7,9 @@ import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 
 /**
- * Sets a database's {@link DiskQuota}, and measures what counts towards it: the store and the contents of attachments. The journal, logs and
- * scratch files do not count, because the database's users cannot delete them. Any thread but the loop's.
+ * Sets a database's {@link DiskQuota}, and measures what counts towards it: the store and the contents of attachments.
+ * The journal, logs and scratch files do not count, because the database's users cannot delete them. Any thread but the
+ * loop's.
  */
 public final class DiskQuotaControl {
     private final DiskQuota quota;
@@ -21,7 +22,9 @@ public final class DiskQuotaControl {
         this.attachments = attachments;
     }
 
-    /** @param bytes {@link DiskQuota#UNLIMITED} for no quota. Otherwise the caller must {@link #refresh} now and then. */
+    /**
+     * @param bytes {@link DiskQuota#UNLIMITED} for no quota. Otherwise the caller must {@link #refresh} now and then.
+     */
     public void setLimit(long bytes) {
         if (bytes != DiskQuota.UNLIMITED) {
             measure();

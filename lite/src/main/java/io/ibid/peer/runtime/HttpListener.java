@@ -5,16 +5,17 @@ import io.ibid.core.error.IbidException;
 import java.util.ServiceLoader;
 
 /**
- * Serves databases over HTTP. The embedded peer has no web server of its own; the module {@code server} provides one, found through
- * {@link ServiceLoader}.
+ * Serves databases over HTTP. The embedded peer has no web server of its own; the module {@code server} provides one,
+ * found through {@link ServiceLoader}.
  */
 public interface HttpListener {
 
     /**
      * Listens, and serves the database until the server is closed; the database stays open then.
      *
-     * @throws IbidException {@code transport/listen-failed} when the port cannot be had, {@code transport/identity-required} for an
-     *     address that others can reach, {@code validation/invalid} for a key that is too short
+     * @throws IbidException {@code transport/listen-failed} when the port cannot be had,
+     *     {@code transport/identity-required} for an address that others can reach, {@code validation/invalid} for a
+     *     key that is too short
      */
     HttpServer start(OpenDatabase database, HttpOptions options);
 

@@ -6,11 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where and for whom a database is served over HTTP.
  *
- * @param host an address of this machine; only loopback without {@code tls}, unless it takes peers and they must authenticate
+ * @param host an address of this machine; only loopback without {@code tls}, unless it takes peers and they must
+ *     authenticate
  * @param port 0 for any free one
- * @param apiKey what clients must show; null: the one that was generated at the first start, whose hash lies beside the data
+ * @param apiKey what clients must show; null: the one that was generated at the first start, whose hash lies beside the
+ *     data
  * @param takesPeers whether other peers may sync over WebSocket
- * @param developmentToken what devices must show to log in for sync; null: anything will do, since others do not reach this port
+ * @param developmentToken what devices must show to log in for sync; null: anything will do, since others do not reach
+ *     this port
  * @param tls null for plain HTTP
  * @param staticContent the folder whose files are served; null for none
  */

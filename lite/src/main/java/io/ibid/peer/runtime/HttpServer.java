@@ -10,7 +10,10 @@ public interface HttpServer extends AutoCloseable {
     /** The port in use, also when any free one was asked for. */
     int port();
 
-    /** The key that this start has generated, to be shown once; null when the key was given or is known from an earlier start. */
+    /**
+     * The key that this start has generated, to be shown once; null when the key was given or is known from an earlier
+     * start.
+     */
     @Nullable
     String generatedApiKey();
 

@@ -8,9 +8,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's request for the log of a device: a time in {@code log_requests.device_logs.requested_at} of the device's document in {@code
- * __small_peer_info}. The response stands beside it: {@code logs}, an attachment, and {@code answered}, the time of the request. A request is
- * open while the two times differ, so it is answered once, whatever the clocks say and however often the process starts.
+ * A server's request for the log of a device: a time in {@code log_requests.device_logs.requested_at} of the device's
+ * document in {@code __small_peer_info}. The response stands beside it: {@code logs}, an attachment, and
+ * {@code answered}, the time of the request. A request is open while the two times differ, so it is answered once,
+ * whatever the clocks say and however often the process starts.
  */
 public record LogRequest(Value requestedAt) {
     public static final String READ =

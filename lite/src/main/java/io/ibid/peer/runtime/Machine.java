@@ -17,6 +17,9 @@ public interface Machine {
 
     long memoryBytes();
 
-    /** Bytes by their key in {@code system:system_info}, without those that the runtime does not reveal. May scan the files. */
+    /**
+     * Bytes by their key in {@code system:system_info}, without those that the runtime does not reveal. May scan the
+     * files.
+     */
     Map<String, Long> diskUsage();
 }

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A registered observer: calls its listener with the newest result, one call at a time, on a thread of the observers' pool. A listener
- * that is slow misses intermediate states and delays nobody else.
+ * A registered observer: calls its listener with the newest result, one call at a time, on a thread of the observers'
+ * pool. A listener that is slow misses intermediate states and delays nobody else.
  */
 public final class Observer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Observer.class);
 
-    /** Observers that found the memory taken try again one at a time, so that they do not keep crowding each other out. */
+    /**
+     * Observers that found the memory taken try again one at a time, so that they do not keep crowding each other out.
+     */
     private static final ReentrantLock RETRYING = new ReentrantLock(true);
 
     private static final long RETRY_DELAY_MS = 200;
@@ -40,8 +42,8 @@ public final class Observer implements AutoCloseable {
         /**
          * There is a result. It needs no closing: its rows stay as long as a caller keeps them.
          *
-         * @param next to be called when the next result may come, now or later, on any thread; calling it again has no effect. Until then
-         *     nothing more is delivered
+         * @param next to be called when the next result may come, now or later, on any thread; calling it again has no
+         *     effect. Until then nothing more is delivered
          */
         void changed(Execution result, Runnable next) throws Exception;
 
@@ -195,7 +197,10 @@ public final class Observer implements AutoCloseable {
         }
     }
 
-    /** Reads everything, so that the snapshot is held for as long as that takes and not for as long as the listener does. */
+    /**
+     * Reads everything, so that the snapshot is held for as long as that takes and not for as long as the listener
+     * does.
+     */
     private Delivery run() {
         try (Execution execution = evaluation.run()) {
             List<ResultRow> rows = execution.rest();

@@ -12,7 +12,10 @@ import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.StatementThread;
 
-/** Starts the observers of one database: prepares the SELECT on the calling thread and registers it on the loop. Any thread but the loop's. */
+/**
+ * Starts the observers of one database: prepares the SELECT on the calling thread and registers it on the loop. Any
+ * thread but the loop's.
+ */
 final class Observers {
     private final Database database;
     private final Statements statements;

@@ -77,12 +77,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One open database of this process, as the SDK, the HTTP server and the commands see it. This class opens and closes the parts in the right
- * order and routes calls to them: {@link Statements}, {@link Observers}, {@link SyncControl}, {@link Mesh}, {@link AttachmentStore} and {@link
- * RemoteQueryClient}.
+ * One open database of this process, as the SDK, the HTTP server and the commands see it. This class opens and closes
+ * the parts in the right order and routes calls to them: {@link Statements}, {@link Observers}, {@link SyncControl},
+ * {@link Mesh}, {@link AttachmentStore} and {@link RemoteQueryClient}.
  *
- * <p>Calls block the calling thread and may come from any thread but the loop's. A pool thread runs the calls of virtual threads, because
- * native calls would pin their carrier.
+ * <p>Calls block the calling thread and may come from any thread but the loop's. A pool thread runs the calls of
+ * virtual threads, because native calls would pin their carrier.
  */
 public final class OpenDatabase implements AutoCloseable {
     private static final Logger LOG = Logs.of(OpenDatabase.class);
@@ -285,8 +285,8 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     /**
-     * Runs one statement. A mutation is durable and published when this returns; the rows of a SELECT stream from the newest
-     * published snapshot until the execution is closed.
+     * Runs one statement. A mutation is durable and published when this returns; the rows of a SELECT stream from the
+     * newest published snapshot until the execution is closed.
      */
     public Execution execute(String text, Value.Struct arguments, ExecuteOptions how) {
         return statements.execute(text, arguments, how);
@@ -316,18 +316,22 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     /**
-     * Runs a transaction. A read-write transaction holds the write lock: other writers wait in order of arrival, and its statements become
-     * durable and visible together, or not at all when the callback throws. Read-only transactions run concurrently, on the newest published
-     * snapshot.
+     * Runs a transaction. A read-write transaction holds the write lock: other writers wait in order of arrival, and
+     * its statements become durable and visible together, or not at all when the callback throws. Read-only
+     * transactions run concurrently, on the newest published snapshot.
      *
      * @return what the callback returned, and the commit: its own, or the newest one when nothing changed
-     * @throws IbidException {@code query/execution} at once, when the calling thread is in the callback of a read-write transaction
+     * @throws IbidException {@code query/execution} at once, when the calling thread is in the callback of a read-write
+     *     transaction
      */
     public <T> Committed<T> transaction(TransactionOptions how, Function<TransactionScope, T> callback) {
         return statements.transaction(how, callback);
     }
 
-    /** Whether the calling thread works for the callback of a read-write transaction. Its calls that need the write lock are rejected. */
+    /**
+     * Whether the calling thread works for the callback of a read-write transaction. Its calls that need the write lock
+     * are rejected.
+     */
     public boolean isPartOfTransaction() {
         return statements.isPartOfTransaction();
     }
@@ -410,7 +414,9 @@ public final class OpenDatabase implements AutoCloseable {
         return database.revocations();
     }
 
-    /** Adds a revocation that this server has signed, ends the sessions that it covers, and returns once it is durable. */
+    /**
+     * Adds a revocation that this server has signed, ends the sessions that it covers, and returns once it is durable.
+     */
     public void revoke(Revocation revocation) {
         localState.awaitDurable(done -> database.revocations().add(revocation, done));
     }
@@ -420,7 +426,10 @@ public final class OpenDatabase implements AutoCloseable {
         return backups.open();
     }
 
-    /** Empties {@code recent_errors} in {@code system:system_info}. They are those of the process, and may concern its other databases. */
+    /**
+     * Empties {@code recent_errors} in {@code system:system_info}. They are those of the process, and may concern its
+     * other databases.
+     */
     public void hideRecentErrors() {
         systemInfo.hideRecentErrors();
     }
@@ -443,7 +452,8 @@ public final class OpenDatabase implements AutoCloseable {
     /**
      * Waits until a commit is published here; false on timeout.
      *
-     * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the database is closed
+     * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the
+     *     database is closed
      */
     public boolean awaitCommit(long commitId, long timeoutMs) {
         return commits.await(commitId, timeoutMs);
@@ -552,7 +562,10 @@ public final class OpenDatabase implements AutoCloseable {
         }
     }
 
-    /** A long write may have outlasted the drain, and must leave the store before that is closed and its folder unlocked. */
+    /**
+     * A long write may have outlasted the drain, and must leave the store before that is closed and its folder
+     * unlocked.
+     */
     private void stopWriter() {
         database.writer().stop();
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_WORKERS_MS.value());
@@ -566,7 +579,9 @@ public final class OpenDatabase implements AutoCloseable {
         threads.close();
     }
 
-    /** A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted. */
+    /**
+     * A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted.
+     */
     private void stopInstance(Throwable cause) {
         if (!database.readFailures().recoverFrom(cause)) {
             LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The system collections about this process and the work of its database: gauges and counters as they are when they are read. */
+/**
+ * The system collections about this process and the work of its database: gauges and counters as they are when they are
+ * read.
+ */
 public final class ProcessInfo {
     private final long openedNs = System.nanoTime();
     private final Database database;

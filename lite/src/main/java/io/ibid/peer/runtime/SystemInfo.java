@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * {@code system:system_info}: one row per figure, as it was at the latest sample. A sample scans the database's files, so one is taken
- * when a reader reads the rows and the last one is older than {@code system_info_sample_interval_secs}. Any thread.
+ * {@code system:system_info}: one row per figure, as it was at the latest sample. A sample scans the database's files,
+ * so one is taken when a reader reads the rows and the last one is older than {@code system_info_sample_interval_secs}.
+ * Any thread.
  */
 public final class SystemInfo implements SystemCollection {
     private static final Logger LOG = Logs.of("io.ibid");

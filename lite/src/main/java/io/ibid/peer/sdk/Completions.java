@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs parts of the application, which mostly take microseconds: less than to wake a thread. So one thread runs them one after another, and as soon as
- * one takes long, another thread continues with the rest; the one that is held up ends when it comes back. A part that blocks for ever
- * delays others by a millisecond, while there are threads to spare. Any thread.
+ * Runs parts of the application, which mostly take microseconds: less than to wake a thread. So one thread runs them
+ * one after another, and as soon as one takes long, another thread continues with the rest; the one that is held up
+ * ends when it comes back. A part that blocks for ever delays others by a millisecond, while there are threads to
+ * spare. Any thread.
  */
 final class Completions {
 
@@ -49,7 +50,10 @@ final class Completions {
         }
     }
 
-    /** Holder of the lock. Whether a caller has to look soon, because parts wait behind another one and nobody looks yet. */
+    /**
+     * Holder of the lock. Whether a caller has to look soon, because parts wait behind another one and nobody looks
+     * yet.
+     */
     private boolean watches(boolean isStarting) {
         boolean begins = !isWatched && parts.size() > (isStarting ? 1 : 0);
         isWatched |= begins;

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values as the objects that a Java program has anyway: {@code null}, {@link Boolean}, {@link Long}, {@link Double}, {@link String},
- * {@code byte[]}, {@link List} and {@link Map}.
+ * Values as the objects that a Java program has anyway: {@code null}, {@link Boolean}, {@link Long}, {@link Double},
+ * {@link String}, {@code byte[]}, {@link List} and {@link Map}.
  */
 public final class PlainValues {
 
@@ -59,8 +59,8 @@ public final class PlainValues {
     }
 
     /**
-     * The value of a plain object: what {@link #of} gives, all other numbers, any map with text keys, any iterable, arrays of
-     * objects, characters and enums as text, and the value classes of the API.
+     * The value of a plain object: what {@link #of} gives, all other numbers, any map with text keys, any iterable,
+     * arrays of objects, characters and enums as text, and the value classes of the API.
      *
      * @throws IbidException {@code query/arguments-invalid} naming the class that is no value
      */

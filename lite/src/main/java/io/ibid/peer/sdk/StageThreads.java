@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the threads that run parts of the application, and queues the other parts. A part may wait for a queued one, so a fixed limit could
- * deadlock. The limit therefore rises by one whenever the queue has stood still for {@link #STALL_MS}. Thread-safe.
+ * Limits the threads that run parts of the application, and queues the other parts. A part may wait for a queued one,
+ * so a fixed limit could deadlock. The limit therefore rises by one whenever the queue has stood still for
+ * {@link #STALL_MS}. Thread-safe.
  */
 final class StageThreads implements Executor {
     private static final long STALL_MS = 20;

@@ -19,12 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what the API promises as a stage. All work of one database begins in the order in which it was submitted, on one thread, the lane. The
- * stages complete on the {@link StageThreads}, so that what an application hangs on a stage may block, and even wait for the
- * next stage, without holding up the database. Threads end by themselves after some seconds without work, and at close.
+ * Runs what the API promises as a stage. All work of one database begins in the order in which it was submitted, on one
+ * thread, the lane. The stages complete on the {@link StageThreads}, so that what an application hangs on a stage may
+ * block, and even wait for the next stage, without holding up the database. Threads end by themselves after some
+ * seconds without work, and at close.
  *
- * <p>Writes do not wait for each other's disk: {@link #submitAhead} begins one while those before it become durable, many with one sync. Everything
- * else begins when they have ended, and so sees what they wrote.
+ * <p>Writes do not wait for each other's disk: {@link #submitAhead} begins one while those before it become durable,
+ * many with one sync. Everything else begins when they have ended, and so sees what they wrote.
  */
 public final class Stages implements AutoCloseable {
 
@@ -78,11 +79,17 @@ public final class Stages implements AutoCloseable {
     /** Work that continues by itself once it has begun. */
     public interface Ahead<T> {
 
-        /** @param ended to be called once, on any thread, when it does not throw; with null for the one that there is not */
+        /**
+         * @param ended to be called once, on any thread, when it does not throw; with null for the one that there is
+         *     not
+         */
         void begin(BiConsumer<? super @Nullable T, ? super @Nullable Throwable> ended) throws Exception;
     }
 
-    /** Does the work after all work that was submitted before, then continues with the application's part on a thread of its own. */
+    /**
+     * Does the work after all work that was submitted before, then continues with the application's part on a thread of
+     * its own.
+     */
     public <T, R> CompletableFuture<R> submit(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -131,7 +138,10 @@ public final class Stages implements AutoCloseable {
         ahead.release(aheadMax);
     }
 
-    /** As {@link #submit}, but at once and beside everything else: for work that must not wait for what was submitted before. */
+    /**
+     * As {@link #submit}, but at once and beside everything else: for work that must not wait for what was submitted
+     * before.
+     */
     public <T, R> CompletableFuture<R> submitBeside(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -149,7 +159,10 @@ public final class Stages implements AutoCloseable {
         return stage;
     }
 
-    /** Begins work after all work that was submitted before, on a thread of its own; what is submitted later waits until it has begun. */
+    /**
+     * Begins work after all work that was submitted before, on a thread of its own; what is submitted later waits until
+     * it has begun.
+     */
     public <T> CompletableFuture<T> submitAside(Aside<T> work) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         if (enter(stage)) {

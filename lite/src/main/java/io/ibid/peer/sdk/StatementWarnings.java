@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Tells the log what a statement warns about, once per text: a program runs the same statements all the time. When too many strings are known
- * it discards them all. Any thread.
+ * Tells the log what a statement warns about, once per text: a program runs the same statements all the time. When too
+ * many strings are known it discards them all. Any thread.
  */
 public final class StatementWarnings {
     private static final Logger LOG = Logs.of("io.ibid.statements");

@@ -3,7 +3,10 @@ package io.ibid.peer.sdk;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** The way from the API's attachments and tokens to the value that a document gets, without making it public. Installed by their class. */
+/**
+ * The way from the API's attachments and tokens to the value that a document gets, without making it public. Installed
+ * by their class.
+ */
 @FunctionalInterface
 public interface TokenAccessor {
 
@@ -16,7 +19,10 @@ public interface TokenAccessor {
         Installed.accessor = accessor;
     }
 
-    /** The token in an object of the API, null for any other object. Before the class is initialized there are no such objects. */
+    /**
+     * The token in an object of the API, null for any other object. Before the class is initialized there are no such
+     * objects.
+     */
     static @Nullable Value tokenOf(@Nullable Object object) {
         TokenAccessor accessor = Installed.accessor;
         return accessor == null || object == null ? null : accessor.valueOf(object);

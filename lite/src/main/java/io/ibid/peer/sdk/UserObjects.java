@@ -26,8 +26,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records and beans of an application as plain objects, and back. Jackson does it, because applications know its rules and its
- * annotations, and its classes are loaded only when a caller uses this.
+ * The records and beans of an application as plain objects, and back. Jackson does it, because applications know its
+ * rules and its annotations, and its classes are loaded only when a caller uses this.
  */
 public final class UserObjects {
 
@@ -46,8 +46,9 @@ public final class UserObjects {
     }
 
     /**
-     * The Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin module is not enough: it changes
-     * the names of stored fields, which must not happen because some framework has brought it along.
+     * The Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin module is
+     * not enough: it changes the names of stored fields, which must not happen because some framework has brought it
+     * along.
      */
     private static List<Module> kotlinSupport() {
         try {
@@ -62,7 +63,10 @@ public final class UserObjects {
         }
     }
 
-    /** The remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all other failures. */
+    /**
+     * The remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all other
+     * failures.
+     */
     private static String kotlinRemedy(IllegalArgumentException e) {
         boolean isKotlinClass = e.getCause() instanceof InvalidDefinitionException invalid
                 && invalid.getType() != null
@@ -73,7 +77,9 @@ public final class UserObjects {
                 : "";
     }
 
-    /** Lets values, tokens and numbers of the API be what they are, wherever an object of the application holds them. */
+    /**
+     * Lets values, tokens and numbers of the API be what they are, wherever an object of the application holds them.
+     */
     private static final class OwnClasses extends BeanSerializerModifier {
         private static final long serialVersionUID = 1L;
         /** By name: it is they who use this package. */
@@ -114,7 +120,8 @@ public final class UserObjects {
     /**
      * The plain object of a record or bean.
      *
-     * @throws IbidException {@code query/arguments-invalid} naming the class when it has no properties or one that cannot be read
+     * @throws IbidException {@code query/arguments-invalid} naming the class when it has no properties or one that
+     *     cannot be read
      */
     public static @Nullable Object plain(Object object) {
         try {

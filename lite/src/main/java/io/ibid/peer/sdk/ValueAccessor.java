@@ -4,8 +4,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between a value and the API's class for it, which live in different packages. That class installs the door when it is
- * initialized, so that neither its constructor nor its content has to be public.
+ * The way between a value and the API's class for it, which live in different packages. That class installs the door
+ * when it is initialized, so that neither its constructor nor its content has to be public.
  */
 public abstract class ValueAccessor {
     private static volatile @Nullable ValueAccessor installed;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks at something again and again for those who want to hear of its changes, as long as a caller does: one call of a listener at a time,
- * with the newest state only, on threads of the stages. Thread-safe.
+ * Looks at something again and again for those who want to hear of its changes, as long as a caller does: one call of a
+ * listener at a time, with the newest state only, on threads of the stages. Thread-safe.
  */
 public final class Watches implements AutoCloseable {
     private static final Logger LOG = Logs.of("io.ibid.observers");
@@ -65,7 +65,10 @@ public final class Watches implements AutoCloseable {
         return watch;
     }
 
-    /** The states as a reactive stream; each subscriber is given the newest one when it has asked for one and it is new to him. */
+    /**
+     * The states as a reactive stream; each subscriber is given the newest one when it has asked for one and it is new
+     * to him.
+     */
     public <T> Flow.Publisher<T> publisher(long everyMs, Supplier<? extends T> state) {
         return new Publishers().of(everyMs, state);
     }
@@ -146,7 +149,10 @@ public final class Watches implements AutoCloseable {
             }
         }
 
-        /** A look that races with the database's close may fail. On Android, the handler of uncaught exceptions would end the app for that. */
+        /**
+         * A look that races with the database's close may fail. On Android, the handler of uncaught exceptions would
+         * end the app for that.
+         */
         private @Nullable T stateUnlessCancelled() {
             try {
                 return state.get();

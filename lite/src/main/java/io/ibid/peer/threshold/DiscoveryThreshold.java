@@ -14,7 +14,10 @@ public enum DiscoveryThreshold implements Threshold {
     MDNS_SEARCH_MS(Range.limit(3_600_000)),
     /** Services of one interface that can be known answers; further ones respond to every query. */
     MDNS_CACHED_SERVICES(Range.limit(1_024)),
-    /** A jump of the clock between two scans of the interfaces that means the device has slept; discovery then starts afresh. */
+    /**
+     * A jump of the clock between two scans of the interfaces that means the device has slept; discovery then starts
+     * afresh.
+     */
     SLEEP_GAP_MS(Range.limit(10_000)),
 
     /** Addresses in one announcement, so that it fits one string of a TXT record. */

@@ -9,17 +9,26 @@ public enum RadioThreshold implements Threshold {
     RADIO_DIAL_MS(Range.limit(30_000)),
     /** Time for any other call of a driver; then it is interrupted, and reported as a problem. */
     RADIO_CALL_MS(Range.limit(20_000)),
-    /** The longest delay before a radio whose driver has failed is opened again. A radio that has lasted this long starts the backoff over. */
+    /**
+     * The longest delay before a radio whose driver has failed is opened again. A radio that has lasted this long
+     * starts the backoff over.
+     */
     RADIO_REOPEN_MS(Range.limit(60_000)),
     /** The longest time for which a peer with several credentials advertises one of them. */
     RADIO_ALTERNATION_MS(Range.limit(20_000)),
-    /** Accepted streams that have not answered the challenge. A further one displaces the oldest, because an adapter has few links. */
+    /**
+     * Accepted streams that have not answered the challenge. A further one displaces the oldest, because an adapter has
+     * few links.
+     */
     RADIO_UNPROVEN_STREAMS(Range.limit(3)),
     /** Advertisements that wait for the loop; further ones are heard again later. */
     RADIO_QUEUED_SIGHTINGS(Range.limit(256)),
     /** Tokens whose first address is remembered; those heard longest ago are dropped. */
     RADIO_TOKEN_ORIGINS(Range.limit(512)),
-    /** Time for which a token is heard only from other addresses, before its origin counts as an address that was given up. */
+    /**
+     * Time for which a token is heard only from other addresses, before its origin counts as an address that was given
+     * up.
+     */
     RADIO_MISSED_ORIGIN_MS(Range.limit(3_000)),
     /** Addresses of strangers that are counted. */
     RADIO_STRANGERS(Range.limit(64)),

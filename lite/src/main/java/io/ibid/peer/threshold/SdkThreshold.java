@@ -16,7 +16,10 @@ public enum SdkThreshold implements Threshold {
     PIPELINED_WRITES(Range.tunable(64, 1, 3)),
     /** Time that the application's continuation of a stage may take before another thread runs the following ones. */
     SLOW_CONTINUATION_NS(Range.tunable(100_000, 0, 1_000)),
-    /** Threads that run the application's continuations and transactions; further ones wait, unless all of these are blocked. */
+    /**
+     * Threads that run the application's continuations and transactions; further ones wait, unless all of these are
+     * blocked.
+     */
     STAGE_THREADS(Range.limit(64)),
     /** Tasks of other threads that a thread runs while it borrows the loop. */
     BORROWED_LOOP_TASKS(Range.tunable(16, 0, 1)),
@@ -44,7 +47,10 @@ public enum SdkThreshold implements Threshold {
     /** Time for which a support bundle counts towards {@code support_bundle_request_rate}. */
     SUPPORT_BUNDLE_RATE_WINDOW_MS(Range.limit(600_000)),
 
-    /** Size to which the device's name is shortened, in UTF-8. With its length, it fills the 256 bytes that presence allows. */
+    /**
+     * Size to which the device's name is shortened, in UTF-8. With its length, it fills the 256 bytes that presence
+     * allows.
+     */
     DEVICE_NAME_BYTES(Range.limit(254)),
     /** Size of the peer metadata that the application sets, as JSON. */
     APP_PEER_METADATA_BYTES(Range.limit(4_096)),

@@ -56,11 +56,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network side of one database: dials for the core, and listens for peers. Every event is handed to the loop; no call blocks longer than
- * it takes to bind a port.
+ * The network side of one database: dials for the core, and listens for peers. Every event is handed to the loop; no
+ * call blocks longer than it takes to bind a port.
  *
- * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or that of a radio's neighbour or a {@link CustomTransport}. A peer with neither a shared key
- * nor a server listens and dials on loopback addresses only.
+ * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or that of a radio's neighbour or a
+ * {@link CustomTransport}. A peer with neither a shared key nor a server listens and dials on loopback addresses only.
  */
 public final class Transport implements Links, AutoCloseable {
     private final String peerKey;
@@ -119,7 +119,10 @@ public final class Transport implements Links, AutoCloseable {
         this.incoming = new IncomingConnections(authenticator, links, rejections);
     }
 
-    /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
+    /**
+     * Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the
+     * first login.
+     */
     public void trustServers(TrustedCertificates trust) {
         web.trust(trust);
     }
@@ -180,12 +183,16 @@ public final class Transport implements Links, AutoCloseable {
         return authenticator.identity().credential();
     }
 
-    /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. Not on the loop. */
+    /**
+     * Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. Not on the loop.
+     */
     public boolean canAuthenticate() {
         return authenticator.canAuthenticate();
     }
 
-    /** Whether this peer has a shared key or a server, and so may connect to peers on other machines. Not on the loop. */
+    /**
+     * Whether this peer has a shared key or a server, and so may connect to peers on other machines. Not on the loop.
+     */
     public boolean mayLeaveMachine() {
         return authenticator.mayLeaveMachine();
     }
@@ -196,14 +203,16 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Returns the identity service's metadata of the peers that are authenticated on a link now; it is empty for any other peer. Visits
-     * every link once, and does not block.
+     * Returns the identity service's metadata of the peers that are authenticated on a link now; it is empty for any
+     * other peer. Visits every link once, and does not block.
      */
     public Function<PeerKey, Value.Struct> identityMetadata() {
         return links.identityMetadata();
     }
 
-    /** The listener is called whenever {@link #credential} may have changed, and before any link starts or is renewed. */
+    /**
+     * The listener is called whenever {@link #credential} may have changed, and before any link starts or is renewed.
+     */
     public void whenCredentialChanges(Runnable listener) {
         credentialListener = listener;
     }
@@ -219,8 +228,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Names the addresses that the application has configured and that are being dialled. Any other address counts as discovered: the peer
-     * there is a server only if its certificate says so. Not on the loop.
+     * Names the addresses that the application has configured and that are being dialled. Any other address counts as
+     * discovered: the peer there is a server only if its certificate says so. Not on the loop.
      */
     public void setConfiguredAddresses(Collection<String> addresses) {
         configuredAddresses = Set.copyOf(addresses);
@@ -228,7 +237,10 @@ public final class Transport implements Links, AutoCloseable {
         custom.onDialling(addresses);
     }
 
-    /** Takes over a WebSocket that this process's HTTP listener has accepted from a device that logs in there. Not on the loop. */
+    /**
+     * Takes over a WebSocket that this process's HTTP listener has accepted from a device that logs in there. Not on
+     * the loop.
+     */
     public void attach(Wire wire, Acceptor acceptor) {
         links.start(wire, false, authenticator::whyLoginsAreRefused, acceptor::accepted);
     }
@@ -338,7 +350,10 @@ public final class Transport implements Links, AutoCloseable {
         start(authenticator.authenticate(connection, connection.isDialler()), connection.isDialler(), dialler);
     }
 
-    /** A URL leads to a server, where this peer logs in, or to a small peer. Only a small peer accepts a WebSocket with TLS inside. */
+    /**
+     * A URL leads to a server, where this peer logs in, or to a small peer. Only a small peer accepts a WebSocket with
+     * TLS inside.
+     */
     private void dialUrl(ServerAddress url, Dialler dialler) throws IOException {
         boolean mayBePeer = authenticator.hasCredentialBesides(url)
                 && !logins.isKnownServer(url)
@@ -356,8 +371,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Peers on one machine sync over a WebSocket whatever their keys are, as in release 0.1.0. This trusts the remote peer no more than
-     * {@link #dialUrl} trusts one that offers no TLS.
+     * Peers on one machine sync over a WebSocket whatever their keys are, as in release 0.1.0. This trusts the remote
+     * peer no more than {@link #dialUrl} trusts one that offers no TLS.
      */
     private void logInInstead(ServerAddress url, Dialler dialler, IOException handshakeFailed) throws IOException {
         try {

@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * RocksDB's own form of a batch, which is what it takes in one native call and what the journal keeps: 8 bytes that RocksDB fills in, the
- * number of operations (4 bytes, lowest first), then each as its kind, its key and, of a put, its value.
+ * RocksDB's own form of a batch, which is what it takes in one native call and what the journal keeps: 8 bytes that
+ * RocksDB fills in, the number of operations (4 bytes, lowest first), then each as its kind, its key and, of a put, its
+ * value.
  */
 final class BatchForm {
 

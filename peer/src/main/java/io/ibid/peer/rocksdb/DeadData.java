@@ -15,9 +15,10 @@ import org.rocksdb.Slice;
 /**
  * Finds where SST files hold values that were removed or overwritten. One use.
  *
- * <p>RocksDB counts entries, not the bytes that they hide, and cannot know that 6,000 small tombstones cover 120 MB. This class cuts the
- * key space into slices of about equal size on disk, reads a sample at the start of each, and compares the live bytes with the bytes on
- * disk. That takes a bounded number of live reads whatever the store's size, and needs no bookkeeping by writers or across restarts.
+ * <p>RocksDB counts entries, not the bytes that they hide, and cannot know that 6,000 small tombstones cover 120 MB.
+ * This class cuts the key space into slices of about equal size on disk, reads a sample at the start of each, and
+ * compares the live bytes with the bytes on disk. That takes a bounded number of live reads whatever the store's size,
+ * and needs no bookkeeping by writers or across restarts.
  */
 final class DeadData {
     /** The resolution of the estimate: no slice is larger than the store divided by this. */

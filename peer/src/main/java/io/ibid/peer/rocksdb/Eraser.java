@@ -27,10 +27,11 @@ import org.rocksdb.Slice;
 import org.slf4j.Logger;
 
 /**
- * Makes removed values leave the files, however few they are: it deletes the journal, and compacts the ranges of their keys.
+ * Makes removed values leave the files, however few they are: it deletes the journal, and compacts the ranges of their
+ * keys.
  *
- * <p>A compaction keeps what an open snapshot sees, so it is repeated when such a snapshot closes. A marker file makes the next process finish
- * the work. Thread-safe; the work runs on a thread of its own.
+ * <p>A compaction keeps what an open snapshot sees, so it is repeated when such a snapshot closes. A marker file makes
+ * the next process finish the work. Thread-safe; the work runs on a thread of its own.
  */
 final class Eraser implements AutoCloseable {
     private static final Logger log = Logs.of(Eraser.class);

@@ -50,7 +50,9 @@ final class Failures {
                 cause);
     }
 
-    /** The I/O error of a write to the memtable, or of an ingestion, stops RocksDB. It resumes only after a full disk. */
+    /**
+     * The I/O error of a write to the memtable, or of an ingestion, stops RocksDB. It resumes only after a full disk.
+     */
     static IbidException ofWrite(Path directory, RocksDBException cause) {
         IbidException failure = of(directory, "write to", cause);
         Status status = cause.getStatus();

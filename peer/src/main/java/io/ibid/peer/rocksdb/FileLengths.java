@@ -19,11 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code ibid_manifest}: the least lengths of the files that would pass for whole if they lost their end. Thread-safe.
+ * The file {@code ibid_manifest}: the least lengths of the files that would pass for whole if they lost their end.
+ * Thread-safe.
  *
- * <p>Its first line is about RocksDB's manifest. RocksDB takes one that ends early for an older state of the store, and deletes the SST
- * files that it does not name: all documents, at worst. The line is renewed before the journal lets go of anything that SST files hold.
- * The position at which the journal began follows, and a line for each of its files.
+ * <p>Its first line is about RocksDB's manifest. RocksDB takes one that ends early for an older state of the store, and
+ * deletes the SST files that it does not name: all documents, at worst. The line is renewed before the journal lets go
+ * of anything that SST files hold. The position at which the journal began follows, and a line for each of its files.
  */
 final class FileLengths implements Journal.Lengths {
     private static final String FILE = "ibid_manifest";
@@ -59,7 +60,10 @@ final class FileLengths implements Journal.Lengths {
         }
     }
 
-    /** @throws IbidException {@code store/corrupt}, naming the file, when the manifest is shorter than what was loaded says */
+    /**
+     * @throws IbidException {@code store/corrupt}, naming the file, when the manifest is shorter than what was loaded
+     *     says
+     */
     synchronized void checkManifest() throws IOException {
         if (manifest.isEmpty()) {
             return;
@@ -137,7 +141,10 @@ final class FileLengths implements Journal.Lengths {
         }
     }
 
-    /** In place when the length stays, as it mostly does: a disk writes one sector whole or not at all, and a new file costs two fsyncs. */
+    /**
+     * In place when the length stays, as it mostly does: a disk writes one sector whole or not at all, and a new file
+     * costs two fsyncs.
+     */
     private void write() throws IOException {
         StringBuilder lines = new StringBuilder(line(manifest, manifestBytes));
         if (begin >= 0 && !journal.isEmpty()) {

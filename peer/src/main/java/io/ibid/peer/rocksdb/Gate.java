@@ -6,10 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Stands before a native object: any number of callers may be inside, and the one who shuts the gate waits until all of them are out.
- * After that the object may be freed, because everyone who comes later is turned away with an exception.
+ * Stands before a native object: any number of callers may be inside, and the one who shuts the gate waits until all of
+ * them are out. After that the object may be freed, because everyone who comes later is turned away with an exception.
  *
- * <p>A read-write lock would do the same for ten times the price; this is one atomic addition to enter and one to leave. Thread-safe.
+ * <p>A read-write lock would do the same for ten times the price; this is one atomic addition to enter and one to
+ * leave. Thread-safe.
  */
 final class Gate {
 

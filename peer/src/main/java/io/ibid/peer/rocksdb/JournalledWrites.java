@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 /**
  * Writes each batch to the journal and to RocksDB, whose own log is off.
  *
- * <p>RocksDB keeps what is new in memory and writes it to files when there is enough of it, always a whole beginning of all that was written. With each batch goes the
- * position behind it in the journal, so that the files themselves say what is in them: at the next opening, exactly the entries behind
- * that position are written again. Each once, because a key that is removed once must have been put once.
+ * <p>RocksDB keeps what is new in memory and writes it to files when there is enough of it, always a whole beginning of
+ * all that was written. With each batch goes the position behind it in the journal, so that the files themselves say
+ * what is in them: at the next opening, exactly the entries behind that position are written again. Each once, because
+ * a key that is removed once must have been put once.
  */
 final class JournalledWrites implements Writes, Journal.Home {
 
@@ -45,7 +46,10 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final Journal journal;
     private final long fileBytes;
 
-    /** Written since the size of the journal's file was last checked. That check waits for a concurrent write to the file. */
+    /**
+     * Written since the size of the journal's file was last checked. That check waits for a concurrent write to the
+     * file.
+     */
     private long uncheckedBytes;
 
     /** The position of the last checkpoint; negative while the journal still has the entries of an earlier process. */
@@ -102,7 +106,9 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
-    /** Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file. */
+    /**
+     * Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file.
+     */
     private void syncIfOversized() throws IOException {
         if (uncheckedBytes >= fileBytes) {
             uncheckedBytes = 0;
@@ -112,7 +118,9 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
-    /** The checkpoint keeps the files a prefix of the writes, and leaves no older entry that a replay would put on top. */
+    /**
+     * The checkpoint keeps the files a prefix of the writes, and leaves no older entry that a replay would put on top.
+     */
     @Override
     public synchronized void ingest(List<String> files) throws IOException {
         checkpoint();
@@ -143,7 +151,9 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
-    /** After a failed fsync only the memtable is known to have every batch, so a new SST file takes the journal's place. */
+    /**
+     * After a failed fsync only the memtable is known to have every batch, so a new SST file takes the journal's place.
+     */
     @Override
     public void sync() throws IOException {
         noteIngested();
@@ -156,7 +166,10 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
-    /** RocksDB has fsynced its manifest. But without its length, one that is cut off would pass for the state before the bulk write. */
+    /**
+     * RocksDB has fsynced its manifest. But without its length, one that is cut off would pass for the state before the
+     * bulk write.
+     */
     private void noteIngested() throws IOException {
         long wanted = ingested;
         if (notedIngested.get() < wanted) {

@@ -14,17 +14,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the log files of a store before RocksDB does, because RocksDB cannot tell a damaged log from an unfinished one everywhere.
+ * Reads the log files of a store before RocksDB does, because RocksDB cannot tell a damaged log from an unfinished one
+ * everywhere.
  *
- * <p>A log is a sequence of blocks of 32 KiB, each a sequence of records: checksum (4 bytes), length (2), type (1), content. The checksum
- * covers type and content but not the length. When a flipped bit makes the last block's record seem longer than the file, RocksDB takes
- * it for an append that a crash interrupted and drops it with everything behind it, acknowledged or not; likewise when a flipped type
- * makes a record seem to belong to an older file. (One flip in 400 did that in a trial.) Here such a record is found out: with one
- * bit of the length turned back its checksum fits, or whole records follow it.
+ * <p>A log is a sequence of blocks of 32 KiB, each a sequence of records: checksum (4 bytes), length (2), type (1),
+ * content. The checksum covers type and content but not the length. When a flipped bit makes the last block's record
+ * seem longer than the file, RocksDB takes it for an append that a crash interrupted and drops it with everything
+ * behind it, acknowledged or not; likewise when a flipped type makes a record seem to belong to an older file. (One
+ * flip in 400 did that in a trial.) Here such a record is found out: with one bit of the length turned back its
+ * checksum fits, or whole records follow it.
  *
- * <p>The opposite mistake is RocksDB's too: a power cut may leave the end of an append as zeros, because a file's length can reach the
- * disk before its content. RocksDB refuses such a log as damaged. What was lost there was never acknowledged, so the log is cut off
- * before the unfinished record.
+ * <p>The opposite mistake is RocksDB's too: a power cut may leave the end of an append as zeros, because a file's
+ * length can reach the disk before its content. RocksDB refuses such a log as damaged. What was lost there was never
+ * acknowledged, so the log is cut off before the unfinished record.
  *
  * <p>Format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
  */
@@ -123,7 +125,10 @@ final class LogCheck {
         return block.limit() < BLOCK_BYTES;
     }
 
-    /** Whether the record that reaches beyond the end of the file is the trace of an interrupted append, and not of a flipped bit. */
+    /**
+     * Whether the record that reaches beyond the end of the file is the trace of an interrupted append, and not of a
+     * flipped bit.
+     */
     private boolean isUnfinished(int position) {
         if (isLengthFlipped(position)) {
             return false;
@@ -164,7 +169,10 @@ final class LogCheck {
         return Byte.toUnsignedInt(block.get(position + 6));
     }
 
-    /** Whether the file is zeros from {@code position} to its end, or from a sector inside the record there that no flipped bit explains. */
+    /**
+     * Whether the file is zeros from {@code position} to its end, or from a sector inside the record there that no
+     * flipped bit explains.
+     */
     private boolean endsInZeros(int position, int length) throws IOException {
         long start = blockStart + position;
         long zerosFrom = zerosFrom(start);

@@ -16,11 +16,11 @@ final class LogChecksum {
     }
 
     /**
-     * Whether one flipped bit, in the bytes or in {@code stored}, explains why the two do not fit. A disk decays like that; an append
-     * that a power cut interrupted does not look like that.
+     * Whether one flipped bit, in the bytes or in {@code stored}, explains why the two do not fit. A disk decays like
+     * that; an append that a power cut interrupted does not look like that.
      *
-     * <p>CRC is linear: a flipped bit changes the checksum by an amount that depends only on its distance from the end. So one scan
-     * from the last byte to the first tries all bits.
+     * <p>CRC is linear: a flipped bit changes the checksum by an amount that depends only on its distance from the end.
+     * So one scan from the last byte to the first tries all bits.
      */
     boolean isOneBitOff(int stored, byte[] bytes, int offset, int length) {
         int actual = of(bytes, offset, length);

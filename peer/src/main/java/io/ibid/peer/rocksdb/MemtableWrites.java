@@ -9,8 +9,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Writes to RocksDB without its log. When writes must stop for a flush or a compaction, the wait happens here: RocksDB would keep the
- * writer waiting after that work has failed on a full disk. Thread-safe.
+ * Writes to RocksDB without its log. When writes must stop for a flush or a compaction, the wait happens here: RocksDB
+ * would keep the writer waiting after that work has failed on a full disk. Thread-safe.
  */
 final class MemtableWrites implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);

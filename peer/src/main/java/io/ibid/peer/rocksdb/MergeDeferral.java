@@ -11,8 +11,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
-/** Pauses RocksDB's compactions during a series of bulk writes, as long as the unmerged files are few enough for readers, and the disk has
- * space to merge them later. Thread-safe. */
+/**
+ * Pauses RocksDB's compactions during a series of bulk writes, as long as the unmerged files are few enough for
+ * readers, and the disk has space to merge them later. Thread-safe.
+ */
 final class MergeDeferral {
 
     private static final Logger log = Logs.of(MergeDeferral.class);
@@ -27,8 +29,8 @@ final class MergeDeferral {
     private volatile boolean isPaused;
 
     /**
-     * Whether the store was opened on a full disk, which has not recovered. After one compaction has failed for lack of space, RocksDB would refuse
-     * even that which frees it.
+     * Whether the store was opened on a full disk, which has not recovered. After one compaction has failed for lack of
+     * space, RocksDB would refuse even that which frees it.
      */
     private volatile boolean lacksSpace;
 

@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 /**
  * Loads RocksDB's native library, unpacking it once per version and user instead of once per start.
  *
- * <p>RocksDB's own loader inflates 17 MB into a new temporary file at every start, which costs more than opening a database. Here the
- * file stays in the user's cache directory. Concurrent starts are safe: each writes a file of its own and renames it into place, and
- * a file with another CRC than the jar's entry is replaced. The directory is the user's alone, or else another user could plant code.
- * Whenever the cached file cannot be had or loaded (no home, a noexec mount, a second class loader), RocksDB's own loader is used.
+ * <p>RocksDB's own loader inflates 17 MB into a new temporary file at every start, which costs more than opening a
+ * database. Here the file stays in the user's cache directory. Concurrent starts are safe: each writes a file of its
+ * own and renames it into place, and a file with another CRC than the jar's entry is replaced. The directory is the
+ * user's alone, or else another user could plant code. Whenever the cached file cannot be had or loaded (no home, a
+ * noexec mount, a second class loader), RocksDB's own loader is used.
  */
 final class NativeLibrary {
 

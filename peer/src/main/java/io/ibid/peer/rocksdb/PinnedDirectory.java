@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path by which RocksDB reaches its directory. RocksDB creates and deletes files by their path, on its own threads and while it closes, so after
- * a rename it would write into whatever has taken the name. On Linux it therefore gets the path of an open descriptor, which follows the directory.
+ * The path by which RocksDB reaches its directory. RocksDB creates and deletes files by their path, on its own threads
+ * and while it closes, so after a rename it would write into whatever has taken the name. On Linux it therefore gets
+ * the path of an open descriptor, which follows the directory.
  */
 final class PinnedDirectory implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -57,7 +58,10 @@ final class PinnedDirectory implements AutoCloseable {
         }
     }
 
-    /** Java does not tell a descriptor's number, so it is searched for. If another thread has the directory open too, it stays unknown. */
+    /**
+     * Java does not tell a descriptor's number, so it is searched for. If another thread has the directory open too, it
+     * stays unknown.
+     */
     private static PinnedDirectory pin(Object identity, Path directory) throws IOException {
         AsynchronousFileChannel descriptor = AsynchronousFileChannel.open(directory, StandardOpenOption.READ);
         Path found = null;

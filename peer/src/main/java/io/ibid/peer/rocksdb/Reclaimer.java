@@ -22,10 +22,11 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
 /**
- * Gets rid of removed and overwritten data sooner than RocksDB, which flushes and compacts only as further writes push it.
+ * Gets rid of removed and overwritten data sooner than RocksDB, which flushes and compacts only as further writes push
+ * it.
  *
- * <p>A write sets a timer. When it runs out and the store is not busy, a background thread drops a large journal and compacts the spans
- * that {@link DeadData} finds. A store that nobody writes has no timer and no thread. Thread-safe.
+ * <p>A write sets a timer. When it runs out and the store is not busy, a background thread drops a large journal and
+ * compacts the spans that {@link DeadData} finds. A store that nobody writes has no timer and no thread. Thread-safe.
  */
 final class Reclaimer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Reclaimer.class);
@@ -51,7 +52,10 @@ final class Reclaimer implements AutoCloseable {
     /** {@link #writtenBytes} when the removals in the memtable were counted last. */
     private volatile long countedAt;
 
-    /** The oldest snapshot during the last compaction. What it sees was kept, so another compaction is futile until it is closed. */
+    /**
+     * The oldest snapshot during the last compaction. What it sees was kept, so another compaction is futile until it
+     * is closed.
+     */
     private volatile long pinningSnapshot = NO_SNAPSHOT;
 
     /** @param checkpoint flushes the memtable and deletes the journal */
@@ -204,7 +208,10 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** Reclaims for a bounded time before a store that was written is closed: a command or a short-lived app never sees the timer. */
+    /**
+     * Reclaims for a bounded time before a store that was written is closed: a command or a short-lived app never sees
+     * the timer.
+     */
     void finish() {
         if (writtenBytes.get() > 0 && isWorthReclaiming(storeBytes())) {
             boolean isDone = CompletableFuture.runAsync(this::reclaim, thread)

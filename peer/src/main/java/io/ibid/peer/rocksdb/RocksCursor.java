@@ -11,8 +11,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * One scan a key range. For one thread; the methods are synchronized all the same, because the snapshot may be closed by another
- * thread and a native iterator must not be freed under a running call. Uncontended, that costs a tenth of the native call.
+ * One scan a key range. For one thread; the methods are synchronized all the same, because the snapshot may be closed
+ * by another thread and a native iterator must not be freed under a running call. Uncontended, that costs a tenth of
+ * the native call.
  */
 final class RocksCursor implements Cursor {
 

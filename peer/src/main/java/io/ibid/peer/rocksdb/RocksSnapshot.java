@@ -44,8 +44,8 @@ final class RocksSnapshot implements Snapshot {
     }
 
     /**
-     * Not RocksDB's {@code multiGetAsList}, which answers null for a key in a damaged block. Most keys that are asked for here are absent,
-     * and the Bloom filters tell that sooner than a lookup.
+     * Not RocksDB's {@code multiGetAsList}, which answers null for a key in a damaged block. Most keys that are asked
+     * for here are absent, and the Bloom filters tell that sooner than a lookup.
      */
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {

@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 /**
  * A durable storage: one RocksDB with one column family in a directory of its own, and a journal beside it.
  *
- * <p>{@link #write} waits for no disk, {@link #sync} for everything written before it, so that one
- * disk sync can carry many batches. After a failure, each write first checks whether the cause is gone; reads continue. RocksDB itself recovers
- * from a flush or compaction that found the disk full, but from no other error. Thread-safe.
+ * <p>{@link #write} waits for no disk, {@link #sync} for everything written before it, so that one disk sync can carry
+ * many batches. After a failure, each write first checks whether the cause is gone; reads continue. RocksDB itself
+ * recovers from a flush or compaction that found the disk full, but from no other error. Thread-safe.
  */
 public final class RocksStorage implements Storage {
 
@@ -67,20 +67,25 @@ public final class RocksStorage implements Storage {
     /** Whether something has failed since the last successful write. */
     private volatile boolean hasFailed;
 
-    /** Damage that a writer has met, or an unexpected error, after which the journal and RocksDB may disagree. Never reset. */
+    /**
+     * Damage that a writer has met, or an unexpected error, after which the journal and RocksDB may disagree. Never
+     * reset.
+     */
     private volatile @Nullable Throwable defect;
 
     /**
      * Opens the storage in {@code directory}, creating both if needed. What a crash left in the journal is replayed.
      *
-     * @throws IbidException {@code store/corrupt} when a file is damaged, {@code store/persistence-directory-locked} when it is open
-     *     elsewhere, {@code store/backend} when the directory cannot be used
+     * @throws IbidException {@code store/corrupt} when a file is damaged, {@code store/persistence-directory-locked}
+     *     when it is open elsewhere, {@code store/backend} when the directory cannot be used
      */
     public RocksStorage(Path directory, Profile profile) {
         this(directory, profile, Lifetime.DURABLE);
     }
 
-    /** A new storage without a journal, for data that nobody reads after this process. The caller deletes the directory. */
+    /**
+     * A new storage without a journal, for data that nobody reads after this process. The caller deletes the directory.
+     */
     public static RocksStorage scratch(Path directory) {
         return new RocksStorage(directory, Profile.SMALL, Lifetime.SCRATCH);
     }
@@ -206,8 +211,8 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Each bulk write adds a file that must be merged with the rest. That pays for a change that would fill a memtable anyway, and for a
-     * smaller one if there is little to merge with, or if the merge is deferred.
+     * Each bulk write adds a file that must be merged with the rest. That pays for a change that would fill a memtable
+     * anyway, and for a smaller one if there is little to merge with, or if the merge is deferred.
      */
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
@@ -279,7 +284,10 @@ public final class RocksStorage implements Storage {
         return writes.doubts();
     }
 
-    /** Leaves one version of each key. A salvage has put and removed keys in a way after which {@link Batch.RemoveOnce} is not safe. */
+    /**
+     * Leaves one version of each key. A salvage has put and removed keys in a way after which {@link Batch.RemoveOnce}
+     * is not safe.
+     */
     void compactAll() {
         checkpoint();
         try (CompactRangeOptions options = new CompactRangeOptions()
@@ -349,7 +357,10 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    /** Ends the flushes, compactions and deletions of RocksDB, and returns true, once the directory is not in its place. Reads continue. */
+    /**
+     * Ends the flushes, compactions and deletions of RocksDB, and returns true, once the directory is not in its place.
+     * Reads continue.
+     */
     private boolean haltIfDisplaced() {
         if (isInPlace()) {
             return false;
@@ -387,8 +398,8 @@ public final class RocksStorage implements Storage {
      * Writes everything to SST files, so that the next open has nothing to replay, and releases the directory.
      *
      * @throws IllegalStateException while snapshots are open; the storage then stays open
-     * @throws IbidException {@code store/backend} when the last flush failed; the storage is closed all the same, and what was synced is
-     *     in the journal
+     * @throws IbidException {@code store/backend} when the last flush failed; the storage is closed all the same, and
+     *     what was synced is in the journal
      */
     @Override
     public void close() {

@@ -16,7 +16,8 @@ import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices: docs/internals/decisions/storage.md.
+ * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices:
+ * docs/internals/decisions/storage.md.
  */
 final class Settings implements AutoCloseable {
 
@@ -27,8 +28,8 @@ final class Settings implements AutoCloseable {
     private static final double MEMORY_BLOOM_SHARE = 0.03;
 
     /**
-     * More than a SST file of the small profile, so that each is written at once. Linux then keeps it in pages of 2 MB, and whoever reads
-     * the mapped file looks for few of them.
+     * More than a SST file of the small profile, so that each is written at once. Linux then keeps it in pages of 2 MB,
+     * and whoever reads the mapped file looks for few of them.
      */
     private static final long FILE_BUFFER_BYTES = 8 << 20;
 

@@ -28,11 +28,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes its files only to undo their damage. One use.
+ * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes its files only to undo
+ * their damage. One use.
  *
- * <p>Each SST file is read by itself, so that a damaged one hides nothing of the others. RocksDB, opened read-only, says for each key found
- * there what its current value is, or that it was removed. Where it cannot, because the manifest or a newer block is damaged, the newest
- * readable version is taken. The whole entries of the journal follow.
+ * <p>Each SST file is read by itself, so that a damaged one hides nothing of the others. RocksDB, opened read-only,
+ * says for each key found there what its current value is, or that it was removed. Where it cannot, because the
+ * manifest or a newer block is damaged, the newest readable version is taken. The whole entries of the journal follow.
  */
 final class StorageSalvage {
     private final Path directory;
@@ -80,7 +81,10 @@ final class StorageSalvage {
         }
     }
 
-    /** If the newest position is lost with its block, the journal is replayed from too early, and must not undo what the tables hold. */
+    /**
+     * If the newest position is lost with its block, the journal is replayed from too early, and must not undo what the
+     * tables hold.
+     */
     private void replay(Batch batch, boolean areTablesWhole) {
         Batch newer = new Batch();
         try (Snapshot copied = target.snapshot()) {
@@ -198,7 +202,10 @@ final class StorageSalvage {
         writes.flush();
     }
 
-    /** Throws if the failure may pass, as that of an I/O error. A file that the manifest names and the directory lacks is damage. */
+    /**
+     * Throws if the failure may pass, as that of an I/O error. A file that the manifest names and the directory lacks
+     * is damage.
+     */
     private void requireDamage(RocksDBException failure) {
         IbidException explained = Failures.of(directory, "salvage", failure);
         if (explained.code() != ErrorCode.STORE_CORRUPT && !Failures.isMissingFile(failure)) {

@@ -5,8 +5,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Measures the table files of a store, and the writes that are not flushed yet. RocksDB reports the size of memtables in blocks of up to 1 MiB,
- * which is too coarse for a small quota. So the size is capped by what was written since the last measurement before a flush. Thread-safe.
+ * Measures the table files of a store, and the writes that are not flushed yet. RocksDB reports the size of memtables
+ * in blocks of up to 1 MiB, which is too coarse for a small quota. So the size is capped by what was written since the
+ * last measurement before a flush. Thread-safe.
  */
 final class StoreSize {
     private final RocksDB database;

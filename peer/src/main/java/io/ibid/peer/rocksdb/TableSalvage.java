@@ -11,7 +11,9 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
-/** Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. One use. */
+/**
+ * Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. One use.
+ */
 final class TableSalvage {
     /** How far beyond the length of the last key the search for the next readable block tells keys apart. */
     private static final int SEARCH_BYTES = 64;
@@ -78,8 +80,9 @@ final class TableSalvage {
     }
 
     /**
-     * The first key behind a damaged block; null when it is the last block. RocksDB does not tell where the block ends, but its error
-     * names the block's offset: so this bisects for the first key whose seek does not fail with that same error.
+     * The first key behind a damaged block; null when it is the last block. RocksDB does not tell where the block ends,
+     * but its error names the block's offset: so this bisects for the first key whose seek does not fail with that same
+     * error.
      *
      * @param reached a key before the block or in it
      */

@@ -4,7 +4,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe. */
+/**
+ * How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe.
+ */
 interface Writes extends Closeable {
 
     /**

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file of statements and what they answer. A line {@code == title} begins a chapter, which starts with an empty database; {@code #}
- * is a remark. A statement takes one or several lines, then come {@code ? } and arguments as JSON, if there are any, and what is expected:
- * {@code → } a row, or the id of a document that was written; {@code ✗ } code and first line of an error; {@code ⚠ } a warning;
- * {@code ∅} no row and no id.
+ * A file of statements and what they answer. A line {@code == title} begins a chapter, which starts with an empty
+ * database; {@code #} is a remark. A statement takes one or several lines, then come {@code ? } and arguments as JSON,
+ * if there are any, and what is expected: {@code → } a row, or the id of a document that was written; {@code ✗ } code
+ * and first line of an error; {@code ⚠ } a warning; {@code ∅} no row and no id.
  */
 record CorpusFile(String name, List<Chapter> chapters) {
 
@@ -22,7 +22,10 @@ record CorpusFile(String name, List<Chapter> chapters) {
     /** One statement; line is where it begins. */
     record Case(int line, String statement, String arguments, List<String> expected) {}
 
-    /** A resource, or the examples of a page of the documentation; a page of which sections stand alone has them as chapters. */
+    /**
+     * A resource, or the examples of a page of the documentation; a page of which sections stand alone has them as
+     * chapters.
+     */
     static CorpusFile read(String name) {
         return name.endsWith(".md")
                 ? parse(name, page(name))

@@ -21,16 +21,17 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Writes the folders of a device and its server for {@link StoredFoldersTest}, with their answers to some queries. To add the fixtures of a
- * release, run this with that release's jars for {@code ENDING} {@code closed} and {@code killed}:
+ * Writes the folders of a device and its server for {@link StoredFoldersTest}, with their answers to some queries. To
+ * add the fixtures of a release, run this with that release's jars for {@code ENDING} {@code closed} and
+ * {@code killed}:
  *
  * <pre>
  * java -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING [encrypted]
  * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*'
  * </pre>
  *
- * <p>With {@code classpath --lite}, or if they are encrypted, the folders have sorted files. Their memtables have 8 KiB, so that they hold
- * tables beside the journal.
+ * <p>With {@code classpath --lite}, or if they are encrypted, the folders have sorted files. Their memtables have 8
+ * KiB, so that they hold tables beside the journal.
  */
 final class FolderFixture {
     static final String DATABASE = "kept";

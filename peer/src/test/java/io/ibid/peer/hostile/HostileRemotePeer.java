@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A remote peer that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread. */
+/**
+ * A remote peer that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread.
+ */
 final class HostileRemotePeer implements AutoCloseable {
 
     private final Socket socket;

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Floods of advertisements and streams, and a driver that blocks. Together the scenarios cross every threshold of radios. */
+/**
+ * Floods of advertisements and streams, and a driver that blocks. Together the scenarios cross every threshold of
+ * radios.
+ */
 @Tag("slow")
 final class RadioThresholdTest {
     private final RadioTokens tokens = RadioTokensTest.tokens("demo", 0, "key", "login");

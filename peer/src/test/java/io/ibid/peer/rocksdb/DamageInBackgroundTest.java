@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * RocksDB rewrites its files in the background, and meets damage there that no reader has asked for. Then it takes no writes any more,
- * at no fault of the writer that is told.
+ * RocksDB rewrites its files in the background, and meets damage there that no reader has asked for. Then it takes no
+ * writes any more, at no fault of the writer that is told.
  */
 @Tag("slow")
 class DamageInBackgroundTest {

@@ -29,8 +29,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * What a store makes of files that are not as they were written: refuse by name, or lose nothing. The logs here are RocksDB's own, which
- * earlier versions have written; those of today are tested with the journal.
+ * What a store makes of files that are not as they were written: refuse by name, or lose nothing. The logs here are
+ * RocksDB's own, which earlier versions have written; those of today are tested with the journal.
  */
 final class DamageTest {
 

@@ -28,8 +28,8 @@ final class RemoveOnceTest {
     Path folder;
 
     /**
-     * One document that is changed all the time leaves that many removed entries at the front of the change index. What that costs is for the
-     * benchmark {@code store/resume-after-updates} to say.
+     * One document that is changed all the time leaves that many removed entries at the front of the change index. What
+     * that costs is for the benchmark {@code store/resume-after-updates} to say.
      */
     @Test
     void a_seek_does_not_step_over_the_places_that_an_entry_has_left() throws RocksDBException {

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * What simulation runs do, over sockets and on disk: peers that want everything, the documents of one tenant, or nothing, write, delete and evict, keep
- * things to themselves for a while, hang up, close and come back. Those that want everything hold the mesh together, as only they pass everything on.
+ * What simulation runs do, over sockets and on disk: peers that want everything, the documents of one tenant, or
+ * nothing, write, delete and evict, keep things to themselves for a while, hang up, close and come back. Those that
+ * want everything hold the mesh together, as only they pass everything on.
  */
 @Tag("slow")
 class MeshLifeTest {

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An app of a mesh. Each time it opens its folder it listens on another port, and says anew what it wants, what it keeps to itself and whom it calls.
- * One thread.
+ * An app of a mesh. Each time it opens its folder it listens on another port, and says anew what it wants, what it
+ * keeps to itself and whom it calls. One thread.
  */
 final class MeshMember {
     /** Everybody keeps this collection to himself. */

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The four sync scopes on a device between a server, a small peer, and a relay that has no scopes of its own, over sockets:
+ * The four sync scopes on a device between a server, a small peer, and a relay that has no scopes of its own, over
+ * sockets:
  *
  * <pre>
  *   server ── device ── neighbour

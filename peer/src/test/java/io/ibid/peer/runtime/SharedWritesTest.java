@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Statements that wait behind each other for the lock to write: whoever has it runs them, and still each is its caller's own. A
- * transaction that holds the lock makes them wait, in an order that the test knows.
+ * Statements that wait behind each other for the lock to write: whoever has it runs them, and still each is its
+ * caller's own. A transaction that holds the lock makes them wait, in an order that the test knows.
  */
 class SharedWritesTest {
     private static final int CALLERS = 12;

@@ -22,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Transactions over two collections travel over two hops of real TCP, source ── relay ── far end, and nobody ever sees one in part.
+ * Transactions over two collections travel over two hops of real TCP, source ── relay ── far end, and nobody ever sees
+ * one in part.
  *
- * <p>Every transaction inserts orders and their lines and moves a counter document on in both collections. Observers of either collection,
- * at the relay and at the far end, look inside their callbacks at the other one.
+ * <p>Every transaction inserts orders and their lines and moves a counter document on in both collections. Observers of
+ * either collection, at the relay and at the far end, look inside their callbacks at the other one.
  */
 @Tag("slow")
 class TransactionsOverHopsTest {
@@ -115,7 +116,10 @@ class TransactionsOverHopsTest {
         }
     }
 
-    /** The documents of each transaction that one result of a collection shows, and how far its counter document has moved. */
+    /**
+     * The documents of each transaction that one result of a collection shows, and how far its counter document has
+     * moved.
+     */
     private record Shown(SortedMap<Long, Integer> documents, long moved) {
         static Shown of(Execution execution) {
             SortedMap<Long, Integer> documents = new TreeMap<>();

@@ -168,7 +168,10 @@ class ConnectionFailureTest {
         }
     }
 
-    /** The relay passes on the dialer's first bytes, the challenge and the listener's certificate, and then closes, as a peer that has given up does. */
+    /**
+     * The relay passes on the dialer's first bytes, the challenge and the listener's certificate, and then closes, as a
+     * peer that has given up does.
+     */
     @Test
     @Tag("slow")
     void an_abandoned_handshake_blames_no_key_on_either_side() throws Exception {

@@ -32,7 +32,10 @@ public final class MockIdentityService implements AutoCloseable {
         return new Grant("anna", permissions, Value.Struct.EMPTY, false, issuedAtMs, issuedAtMs + HOUR_MS);
     }
 
-    /** From now on every login succeeds with a new credential for this peer, which is told that it lasts so many seconds. */
+    /**
+     * From now on every login succeeds with a new credential for this peer, which is told that it lasts so many
+     * seconds.
+     */
     void accept(String peerKey, Grant grant, long seconds) {
         http.responses = path -> {
             if (!path.contains("/auth/")) {

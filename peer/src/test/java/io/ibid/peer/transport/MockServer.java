@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
-/** An HTTP server on loopback that sends whatever text a test chooses for a request's path, and then keeps the connection open. */
+/**
+ * An HTTP server on loopback that sends whatever text a test chooses for a request's path, and then keeps the
+ * connection open.
+ */
 final class MockServer implements AutoCloseable {
     /** The header of each request, in lower case. */
     final List<String> requests = new CopyOnWriteArrayList<>();

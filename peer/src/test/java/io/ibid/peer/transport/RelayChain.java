@@ -39,8 +39,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Peers in a row on one thread, with real circuits, tunnels and TLS. The first one sends remote queries to the last. Each peer has dialled the
- * one before it, and the test can read, change and hold back the frames of every link.
+ * Peers in a row on one thread, with real circuits, tunnels and TLS. The first one sends remote queries to the last.
+ * Each peer has dialled the one before it, and the test can read, change and hold back the frames of every link.
  */
 final class RelayChain implements Clock, Timers {
     static final String STATEMENT = "SELECT * FROM salaries";

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server queries a device through a relay that has a login of its own, and that reads and changes what it forwards. */
+/**
+ * A server queries a device through a relay that has a login of its own, and that reads and changes what it forwards.
+ */
 @Tag("slow")
 class RoutedQueryTest {
     private static final int OPEN = 1;

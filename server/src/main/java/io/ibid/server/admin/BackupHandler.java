@@ -83,7 +83,10 @@ public final class BackupHandler {
                 && databases.currentIds().size() > 1;
     }
 
-    /** Whether the operator would get all databases. A host name that names the main database narrows nothing, because it may be the server's only name. */
+    /**
+     * Whether the operator would get all databases. A host name that names the main database narrows nothing, because
+     * it may be the server's only name.
+     */
     public static boolean namesWholeServer(Exchange exchange, Databases databases) {
         return !hasOption(exchange, "scope", "database")
                 && !exchange.hasDatabaseInPath()
@@ -101,10 +104,11 @@ public final class BackupHandler {
     }
 
     /**
-     * The status is sent first, so a later failure can only end the body with its message. The connection is then broken, which every HTTP
-     * client notices, but which may cost the message.
+     * The status is sent first, so a later failure can only end the body with its message. The connection is then
+     * broken, which every HTTP client notices, but which may cost the message.
      *
-     * @param hasInlineErrors whether the client verifies the backup, and would rather get the message in a complete response
+     * @param hasInlineErrors whether the client verifies the backup, and would rather get the message in a complete
+     *     response
      */
     private void stream(Exchange exchange, List<BackupSource> sources, boolean hasInlineErrors) {
         ServerResponse response = exchange.response();

@@ -14,7 +14,10 @@ import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a backup. It fails when the client stops reading or its key is revoked, so that neither holds the snapshots for ever. */
+/**
+ * The body of a backup. It fails when the client stops reading or its key is revoked, so that neither holds the
+ * snapshots for ever.
+ */
 final class BackupOutput extends OutputStream {
     private final OutputStream body;
     private final Principal principal;

@@ -15,7 +15,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a server out of service without losing a response. As a filter, it counts running requests and later refuses new ones. */
+/**
+ * Takes a server out of service without losing a response. As a filter, it counts running requests and later refuses
+ * new ones.
+ */
 public final class Drain implements Filter {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
@@ -58,7 +61,10 @@ public final class Drain implements Filter {
         }
     }
 
-    /** The filter for requests that other servers forward. They are never refused, because this server leads until it leaves. */
+    /**
+     * The filter for requests that other servers forward. They are never refused, because this server leads until it
+     * leaves.
+     */
     public void applyToForwarded(Exchange exchange, Runnable next) {
         boolean isAwaited = forwarded.tryEnter();
         try {
@@ -78,8 +84,8 @@ public final class Drain implements Filter {
     }
 
     /**
-     * Fails {@code /ready}, refuses new requests, waits for the running ones, and then ends the sessions of devices. The sessions go last
-     * because a running remote query needs them.
+     * Fails {@code /ready}, refuses new requests, waits for the running ones, and then ends the sessions of devices.
+     * The sessions go last because a running remote query needs them.
      *
      * @param delay for which new requests are still served, so that a load balancer can notice {@code /ready} first
      * @param timeout for the running requests

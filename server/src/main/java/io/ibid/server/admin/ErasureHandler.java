@@ -26,7 +26,10 @@ public final class ErasureHandler {
         this.audit = audit;
     }
 
-    /** {@code GET /api/v5/unreferenced-attachments}: one page, and in {@code next} the {@code after} of the following one. */
+    /**
+     * {@code GET /api/v5/unreferenced-attachments}: one page, and in {@code next} the {@code after} of the following
+     * one.
+     */
     public void list(Exchange exchange) {
         String after = exchange.request().query().first("after").orElse("");
         AttachmentId last = AttachmentId.parse(after);

@@ -10,7 +10,10 @@ import io.ibid.core.auth.Permissions;
 public record Client(String databaseId, String credential, Kind kind) {
     /** How far a credential is trusted. */
     public enum Kind {
-        /** Has permissions that exclude some documents. Many such credentials share a database, and their holders are the least trusted. */
+        /**
+         * Has permissions that exclude some documents. Many such credentials share a database, and their holders are
+         * the least trusted.
+         */
         RESTRICTED,
         UNRESTRICTED,
         /** Has a share of its own beside each database's, so that no tenant can use it up. */

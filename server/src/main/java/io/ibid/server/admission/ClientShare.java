@@ -155,8 +155,8 @@ public final class ClientShare implements ResourceShare {
         }
 
         /**
-         * Counts the statement as waiting, if the share of those allows it, so that the next one can run. Otherwise an fsync, or a round trip
-         * to a cluster's log, could carry no more writes than may run at once.
+         * Counts the statement as waiting, if the share of those allows it, so that the next one can run. Otherwise an
+         * fsync, or a round trip to a cluster's log, could carry no more writes than may run at once.
          */
         private void awaitDurability() {
             if (undurable.tryGrow(1)) {
@@ -258,7 +258,8 @@ public final class ClientShare implements ResourceShare {
     /**
      * Counts a request against the rate limits.
      *
-     * @param isAdministration whether it must get through while others exhaust the limits. Only a tenant's own key limits it then
+     * @param isAdministration whether it must get through while others exhaust the limits. Only a tenant's own key
+     *     limits it then
      * @throws Refusal 429
      */
     public void countRequest(boolean isAdministration) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What admission control keeps for one database: the operator's limits in force, and counts of what was rejected. Thread-safe. */
+/**
+ * What admission control keeps for one database: the operator's limits in force, and counts of what was rejected.
+ * Thread-safe.
+ */
 public final class DatabaseAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmission.class);
     private static final String SECTION = "limits";

@@ -8,7 +8,10 @@ import java.util.SequencedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A queue that serves tenants round-robin, the credentials of each tenant round-robin, and each credential in order. Not thread-safe. */
+/**
+ * A queue that serves tenants round-robin, the credentials of each tenant round-robin, and each credential in order.
+ * Not thread-safe.
+ */
 final class FairQueue<T> {
     private final SequencedMap<String, SequencedMap<String, SequencedSet<T>>> tenants = new LinkedHashMap<>();
 

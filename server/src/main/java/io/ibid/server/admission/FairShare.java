@@ -12,18 +12,19 @@ import java.util.concurrent.TimeUnit;
  *
  * <h2>The rule</h2>
  *
- * Nothing that was granted can be taken back, so a client must leave something free for those who come later. It gets more only if afterwards
+ * Nothing that was granted can be taken back, so a client must leave something free for those who come later. It gets
+ * more only if afterwards
  *
  * <pre>held by its credential + held by its database &lt;= alpha * free</pre>
  *
- * This is the dynamic threshold of Choudhury and Hahne ("Dynamic queue length thresholds for shared-memory packet switches", 1998), on two
- * levels. With an alpha of 2, a lone credential gets half of the capacity, and a lone database two thirds. What a restricted credential holds
- * counts five times, which leaves it a quarter.
+ * This is the dynamic threshold of Choudhury and Hahne ("Dynamic queue length thresholds for shared-memory packet
+ * switches", 1998), on two levels. With an alpha of 2, a lone credential gets half of the capacity, and a lone database
+ * two thirds. What a restricted credential holds counts five times, which leaves it a quarter.
  *
  * <h2>Newcomers</h2>
  *
- * The first lease of a credential, or of a database, is left out of its term. Each database also has a small guaranteed part, which is granted
- * even beyond the capacity.
+ * The first lease of a credential, or of a database, is left out of its term. Each database also has a small guaranteed
+ * part, which is granted even beyond the capacity.
  */
 final class FairShare {
     private static final int RESTRICTED_WEIGHT = 5;

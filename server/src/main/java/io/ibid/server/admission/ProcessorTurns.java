@@ -11,12 +11,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the processors among long reads. A read runs freely for one time slice, which is enough for most. For each further slice it waits in
- * a {@link FairQueue}, so a database with thirty slow reads gets no more than its neighbour with one.
+ * Shares the processors among long reads. A read runs freely for one time slice, which is enough for most. For each
+ * further slice it waits in a {@link FairQueue}, so a database with thirty slow reads gets no more than its neighbour
+ * with one.
  *
- * <p>While several credentials are active, slices are short, and one processor is left to short statements, writes and sync. That alone does
- * not keep those fast: the operating system often wakes one of their threads on the busy processor, where it would wait for the rest of a
- * slice. So beside the short statements of other credentials, a long read also pauses briefly after each <em>burst</em>. Thread-safe.
+ * <p>While several credentials are active, slices are short, and one processor is left to short statements, writes and
+ * sync. That alone does not keep those fast: the operating system often wakes one of their threads on the busy
+ * processor, where it would wait for the rest of a slice. So beside the short statements of other credentials, a long
+ * read also pauses briefly after each <em>burst</em>. Thread-safe.
  */
 final class ProcessorTurns {
     /** For so long after the statements of two credentials, the server counts as contended. */
@@ -165,7 +167,10 @@ final class ProcessorTurns {
             return true;
         }
 
-        /** A credential whose reads wait gets no free slice, or a flood of reads of one slice each would take all processors. */
+        /**
+         * A credential whose reads wait gets no free slice, or a flood of reads of one slice each would take all
+         * processors.
+         */
         private void beginFirstSlice() {
             phase = Phase.FIRST_SLICE;
             if (isContended(sliceBeganNs)) {
@@ -177,7 +182,9 @@ final class ProcessorTurns {
             }
         }
 
-        /** A burst is no shorter than the oversleeping before it, so that a read still advances where timers are coarse. */
+        /**
+         * A burst is no shorter than the oversleeping before it, so that a read still advances where timers are coarse.
+         */
         private void pauseAfterBurst(long now) {
             if (phase != Phase.LATER_SLICE || now - burstEndsNs < 0) {
                 return;

@@ -11,14 +11,17 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request ids of one database's latest writes. When there are too many, an old one goes, or else the oldest of the credential that has the
- * most. So a busy credential displaces no recent id of another. Thread-safe.
+ * The request ids of one database's latest writes. When there are too many, an old one goes, or else the oldest of the
+ * credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
  */
 public final class RequestIds {
     /** No client resends a request after so long. */
     private static final long OLD_NS = TimeUnit.MINUTES.toNanos(10);
 
-    /** The arrival of each id, the oldest first. Ids are digests, so that a long one takes no more memory than a short one. */
+    /**
+     * The arrival of each id, the oldest first. Ids are digests, so that a long one takes no more memory than a short
+     * one.
+     */
     private final Map<String, SequencedMap<UUID, Long>> byCredential = new HashMap<>();
 
     private int count;

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps restricted credentials from monopolizing one database's write lock, which is granted first come, first served. Thread-safe.
+ * Keeps restricted credentials from monopolizing one database's write lock, which is granted first come, first served.
+ * Thread-safe.
  *
  * <ul>
  *   <li>A credential has one write at a time in the lock's queue, so another writer waits for at most one of them.

@@ -1,10 +1,11 @@
 /**
  * Admission control: shares a server among its databases, and each database among its credentials.
  *
- * <p>A request asks its {@link io.ibid.server.admission.ClientShare} for what it needs. Whatever is held for a while, such as a worker, a stream
- * or memory, is a {@link io.ibid.server.admission.Resource}, and one rule in {@link io.ibid.server.admission.FairShare} divides them all.
- * Processors and the write lock are taken in turns instead. The operator's {@link io.ibid.server.admission.DatabaseLimits} can narrow a
- * database's share, and give it rate limits and a disk quota.
+ * <p>A request asks its {@link io.ibid.server.admission.ClientShare} for what it needs. Whatever is held for a while,
+ * such as a worker, a stream or memory, is a {@link io.ibid.server.admission.Resource}, and one rule in
+ * {@link io.ibid.server.admission.FairShare} divides them all. Processors and the write lock are taken in turns
+ * instead. The operator's {@link io.ibid.server.admission.DatabaseLimits} can narrow a database's share, and give it
+ * rate limits and a disk quota.
  */
 @NullMarked
 package io.ibid.server.admission;

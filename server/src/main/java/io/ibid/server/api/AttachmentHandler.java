@@ -87,7 +87,10 @@ public final class AttachmentHandler {
                         .refusal());
     }
 
-    /** Null for the whole content. Ranges apply to GET only, and only if {@code If-Range} is absent or names this content. */
+    /**
+     * Null for the whole content. Ranges apply to GET only, and only if {@code If-Range} is absent or names this
+     * content.
+     */
     private static @Nullable ByteRange requestedRange(Exchange exchange, String etag, long length) {
         String range = exchange.header(HeaderNames.RANGE);
         String condition = exchange.header(HeaderNames.IF_RANGE);
@@ -120,7 +123,9 @@ public final class AttachmentHandler {
 
     // ---- uploads
 
-    /** Stores the field {@code file} of a form, or a body of bare bytes, and responds with the content's id and length. */
+    /**
+     * Stores the field {@code file} of a form, or a body of bare bytes, and responds with the content's id and length.
+     */
     public void receive(Exchange exchange) throws InterruptedException {
         String contentType = Objects.requireNonNullElse(exchange.header(HeaderNames.CONTENT_TYPE), BYTES);
         boolean isForm = isForm(contentType);

@@ -16,7 +16,8 @@ record ByteRange(long start, long end) {
     private static final Pattern SINGLE = Pattern.compile("(?i)bytes= *([0-9]*)-([0-9]*)");
 
     /**
-     * Returns null if the whole content is to be sent: the header is malformed, names another unit, or has several ranges.
+     * Returns null if the whole content is to be sent: the header is malformed, names another unit, or has several
+     * ranges.
      *
      * @throws Refusal 416 if the range has no byte of the content
      */

@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves the routes that came before DQL: {@code find}, {@code findbyid}, {@code count} and {@code write}. They run DQL in the pool and
- * within the limits of {@code execute}, with strict mode off, as the SDK's query builder does.
+ * Serves the routes that came before DQL: {@code find}, {@code findbyid}, {@code count} and {@code write}. They run DQL
+ * in the pool and within the limits of {@code execute}, with strict mode off, as the SDK's query builder does.
  */
 public final class LegacyHandler {
     private final StatementRequests requests;

@@ -99,7 +99,9 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
                 : Value.Struct.of(Map.of("index_scan", Value.Struct.of(Map.of("path", path))));
     }
 
-    /** The path of the first index key or {@code _id} by which a part of a plan finds documents; null if there is none. */
+    /**
+     * The path of the first index key or {@code _id} by which a part of a plan finds documents; null if there is none.
+     */
     private static @Nullable Value firstSearchedKey(Value part) {
         List<Value> children = List.of();
         if (part instanceof Value.Array array) {

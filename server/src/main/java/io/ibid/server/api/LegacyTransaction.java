@@ -28,8 +28,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Runs the commands of one request to the legacy route {@code write}, all or none. An update or a removal skips the documents that the
- * credential may read but not write, and counts them. Runs in a thread of the pool.
+ * Runs the commands of one request to the legacy route {@code write}, all or none. An update or a removal skips the
+ * documents that the credential may read but not write, and counts them. Runs in a thread of the pool.
  */
 record LegacyTransaction(TransactionScope scope, Job job) {
     private static final TransactionOptions OPTIONS = new TransactionOptions(false, "store/write");
@@ -164,7 +164,10 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         write(statement, operands(id, change.value()));
     }
 
-    /** The field that a change writes. It is shorter than the steps if they lead into an array or a register, which is written whole. */
+    /**
+     * The field that a change writes. It is shorter than the steps if they lead into an array or a register, which is
+     * written whole.
+     */
     private static Path field(List<Value> steps, TypedDocument document) {
         Path field = Path.ROOT;
         for (Value step : steps) {

@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one live query. The observer's thread encodes a result, and the connection's thread takes it. The observer delivers no
- * further result before {@link #requestNext}, so a slow client holds one spooled answer and then gets the newest result.
+ * The answers of one live query. The observer's thread encodes a result, and the connection's thread takes it. The
+ * observer delivers no further result before {@link #requestNext}, so a slow client holds one spooled answer and then
+ * gets the newest result.
  */
 final class LiveAnswers implements AutoCloseable {
     private static final long CHECK_EVERY_MS = 100;
@@ -162,8 +163,8 @@ final class LiveAnswers implements AutoCloseable {
         }
 
         /**
-         * Drops a result that equals the previous one. The observer may run its query again after any commit, and an event for each would
-         * tell a restricted client when unreadable documents change.
+         * Drops a result that equals the previous one. The observer may run its query again after any commit, and an
+         * event for each would tell a restricted client when unreadable documents change.
          */
         @Override
         public void changed(Execution result, Runnable delivered) {

@@ -16,8 +16,9 @@ import org.apache.james.mime4j.stream.RawFieldParser;
 import org.apache.james.mime4j.stream.RecursionMode;
 
 /**
- * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. It ends only when the rest of the body
- * has proved valid, so the file of a truncated form is never stored. A bad form throws a {@link Refusal} with the status 400.
+ * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. It ends only when
+ * the rest of the body has proved valid, so the file of a truncated form is never stored. A bad form throws a
+ * {@link Refusal} with the status 400.
  */
 final class MultipartFile extends BlockInputStream {
     private static final MimeConfig STRICT = MimeConfig.custom()

@@ -23,7 +23,10 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Streams the results of a live query as server-sent events, in the connection's thread. An open stream takes no thread of the pool. */
+/**
+ * Streams the results of a live query as server-sent events, in the connection's thread. An open stream takes no thread
+ * of the pool.
+ */
 public final class ObserveHandler implements AutoCloseable {
     /** How often the clients, credentials and databases of the streams are checked. */
     private static final long CHECK_EVERY_MS = 250;
@@ -33,7 +36,10 @@ public final class ObserveHandler implements AutoCloseable {
     /** Streams hold it shared, so that {@link #close} can wait for them. */
     private final StampedLock open = new StampedLock();
 
-    /** Whether each stream must end. One thread checks them all, since a timer in each of a thousand idle streams delays other requests. */
+    /**
+     * Whether each stream must end. One thread checks them all, since a timer in each of a thousand idle streams delays
+     * other requests.
+     */
     private final Map<LiveAnswers, BooleanSupplier> streams = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isChecking = new AtomicBoolean();

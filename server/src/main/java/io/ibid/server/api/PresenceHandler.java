@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** {@code GET /presence}: the SDK's presence graph. A server lists its connected devices, and those that it reaches through them. */
+/**
+ * {@code GET /presence}: the SDK's presence graph. A server lists its connected devices, and those that it reaches
+ * through them.
+ */
 public final class PresenceHandler {
     private PresenceHandler() {}
 
@@ -37,7 +40,10 @@ public final class PresenceHandler {
                 200, Format.JSON.mediaType(), PresenceJson.graph(local, remote).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The rows of {@code system:peers}. The devices that form a mesh are shown as in the graph, but without their links to this server. */
+    /**
+     * The rows of {@code system:peers}. The devices that form a mesh are shown as in the graph, but without their links
+     * to this server.
+     */
     private static List<Peer> devices(OpenDatabase database, PresenceGraph mesh) {
         Function<PeerKey, Value.Struct> identityMetadata = database.sync().identityMetadata();
         Map<String, Peer> devices = new HashMap<>();

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What devices have answered, always as JSON:
- * {@code {"result":[{"peer":…,"items":[…],"warnings":[…],"totalWarningsCount":…,"elapsedMilliseconds":…,"error":{…}}],"error":{…}}}.
+ * What devices have answered, always as JSON: {@code
+ * {"result":[{"peer":…,"items":[…],"warnings":[…],"totalWarningsCount":…,"elapsedMilliseconds":…,"error":{…}}],"error":{…}}}.
  */
 record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements Answer {
 

@@ -20,8 +20,8 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 
 /**
- * Asks the devices that are connected here, and waits for their answers in the connection's own thread: they take none of those that run
- * statements.
+ * Asks the devices that are connected here, and waits for their answers in the connection's own thread: they take none
+ * of those that run statements.
  */
 public final class RemoteHandler {
 

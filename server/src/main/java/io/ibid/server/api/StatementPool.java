@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The platform threads that run statements. Admission control decides which statements run and which wait, and so bounds the threads. They are
- * made as needed and end after a minute without work.
+ * The platform threads that run statements. Admission control decides which statements run and which wait, and so
+ * bounds the threads. They are made as needed and end after a minute without work.
  */
 public final class StatementPool implements AutoCloseable {
     /** In a thread of the pool whose task is ending: the task that it runs next, which spares waking another thread. */
@@ -49,10 +49,11 @@ public final class StatementPool implements AutoCloseable {
     }
 
     /**
-     * Runs the work on a thread of the pool and waits for it. Work that has begun is waited for until it ends, as only it knows
-     * whether something was written; it is asked to end when the connection breaks.
+     * Runs the work on a thread of the pool and waits for it. Work that has begun is waited for until it ends, as only
+     * it knows whether something was written; it is asked to end when the connection breaks.
      *
-     * @throws Refusal 429 or 503 when too many wait, 408 when the deadline passes before the work begins, 401 when the credential ends before
+     * @throws Refusal 429 or 503 when too many wait, 408 when the deadline passes before the work begins, 401 when the
+     *     credential ends before
      * @throws ClientGoneException when the client left
      */
     public Answer run(Exchange exchange, Deadline deadline, Function<Interest, Answer> work)
@@ -152,7 +153,9 @@ public final class StatementPool implements AutoCloseable {
             }
         }
 
-        /** Only now may this thread be given a task. One that starts while the work still runs would wait for its fsync. */
+        /**
+         * Only now may this thread be given a task. One that starts while the work still runs would wait for its fsync.
+         */
         private void closeWorker(Queue<Task> next) {
             NEXT.set(next);
             try {

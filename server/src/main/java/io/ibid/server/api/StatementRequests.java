@@ -23,7 +23,10 @@ import io.ibid.server.routing.Principal;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What the routes that run statements share: memory for the body, {@code X-DITTO-TXN-ID}, the deadline and the pool. Thread-safe. */
+/**
+ * What the routes that run statements share: memory for the body, {@code X-DITTO-TXN-ID}, the deadline and the pool.
+ * Thread-safe.
+ */
 public final class StatementRequests {
     private final PerDatabase<ServedDatabase> databases;
     private final StatementPool pool;

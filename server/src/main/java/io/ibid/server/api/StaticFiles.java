@@ -21,8 +21,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the files of a folder, without a key, at the paths that have no route. A folder stands for its {@code index.html}. Hidden files
- * are not served, nor is anything outside the folder, also not through a symbolic link.
+ * Serves the files of a folder, without a key, at the paths that have no route. A folder stands for its
+ * {@code index.html}. Hidden files are not served, nor is anything outside the folder, also not through a symbolic
+ * link.
  */
 public final class StaticFiles implements Filter {
     private static final String INDEX = "index.html";

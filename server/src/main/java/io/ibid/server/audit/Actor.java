@@ -7,7 +7,8 @@ import io.ibid.server.routing.Principal;
 /**
  * Who made a request, from which address, and to which database. Unlike the exchange, it may pass to another thread.
  *
- * @param generation see {@link HostedDatabase#generation}; it keeps a request that outlives its database out of a successor's log
+ * @param generation see {@link HostedDatabase#generation}; it keeps a request that outlives its database out of a
+ *     successor's log
  */
 public record Actor(Principal principal, String address, String database, int generation) {
     public static Actor of(Exchange exchange) {

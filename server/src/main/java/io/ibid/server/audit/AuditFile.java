@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes JSON lines to a file of bounded size. The caller holds {@link #lock}. Readers need none, because the file only grows or is replaced.
- * It uses no file channel, because an interrupt of the request's thread would close that before the line is written.
+ * Writes JSON lines to a file of bounded size. The caller holds {@link #lock}. Readers need none, because the file only
+ * grows or is replaced. It uses no file channel, because an interrupt of the request's thread would close that before
+ * the line is written.
  */
 final class AuditFile {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);

@@ -27,11 +27,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of a server's audit log, in {@code ditto_logs} of its main database. The operator's entries lie in that folder, and those of all
- * other credentials in {@code audit/ID.GENERATION/}, one folder for each database. Each folder has a file for each {@link Kind}. Thread-safe.
+ * The files of a server's audit log, in {@code ditto_logs} of its main database. The operator's entries lie in that
+ * folder, and those of all other credentials in {@code audit/ID.GENERATION/}, one folder for each database. Each folder
+ * has a file for each {@link Kind}. Thread-safe.
  */
 final class AuditFolder {
-    /** The field that tells the entries of a database from those of its predecessors. Entries from before 0.3.0 lack it. */
+    /**
+     * The field that tells the entries of a database from those of its predecessors. Entries from before 0.3.0 lack it.
+     */
     static final String GENERATION = "generation";
 
     /** In {@code ditto_logs} of any database: what its backup had, the newest entry first. */
@@ -138,7 +141,9 @@ final class AuditFolder {
                                 : generation == 0 && idOf(entry) > droppedAt));
     }
 
-    /** A single server counted no drops before 0.3.0, but it recorded them. Returns the id of the last such entry, or 0. */
+    /**
+     * A single server counted no drops before 0.3.0, but it recorded them. Returns the id of the last such entry, or 0.
+     */
     private long lastDrop(String databaseId) throws IOException {
         if (databaseId.equals(databases.mainId())) {
             return 0;

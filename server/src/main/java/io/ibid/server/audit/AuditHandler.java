@@ -31,7 +31,10 @@ public final class AuditHandler {
     private final AuditLog log;
     private final Function<String, Map<String, @Nullable Value>> askOthers;
 
-    /** @param askOthers gives the response of each other server of a cluster to a request, by address; null for one that fails */
+    /**
+     * @param askOthers gives the response of each other server of a cluster to a request, by address; null for one that
+     *     fails
+     */
     public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> askOthers) {
         this.askOthers = askOthers;
         this.log = log;

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records administrative acts, logins and refused attempts. Each database, and the operator, has bounded files of its own ({@link AuditFolder}),
- * which the credentials share fairly ({@link FairShare}). An act is on disk before its response is sent. Thread-safe.
+ * Records administrative acts, logins and refused attempts. Each database, and the operator, has bounded files of its
+ * own ({@link AuditFolder}), which the credentials share fairly ({@link FairShare}). An act is on disk before its
+ * response is sent. Thread-safe.
  */
 public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.ibid.audit");
@@ -163,7 +164,10 @@ public final class AuditLog {
                 : value;
     }
 
-    /** Deletes the logs of all but the latest dropped databases. Only hosting a database can add a log, so that is when to call this. */
+    /**
+     * Deletes the logs of all but the latest dropped databases. Only hosting a database can add a log, so that is when
+     * to call this.
+     */
     public void deleteOldLogs() {
         try {
             folder.deleteOldLogs();

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Collects the newest entries of several files. It reads each from its newest entry on, and only as far as it can matter. One use. */
+/**
+ * Collects the newest entries of several files. It reads each from its newest entry on, and only as far as it can
+ * matter. One use.
+ */
 final class AuditPage {
     private static final int BLOCK_BYTES = 64 << 10;
 

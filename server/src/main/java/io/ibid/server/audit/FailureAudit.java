@@ -7,7 +7,10 @@ import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
-/** Records every request that is refused for its credential, and every administrative request that fails. Handlers record successes. */
+/**
+ * Records every request that is refused for its credential, and every administrative request that fails. Handlers
+ * record successes.
+ */
 public final class FailureAudit implements Filter {
     private final AuditLog log;
 

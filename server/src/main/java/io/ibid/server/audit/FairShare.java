@@ -10,8 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the entries that stay in a full file, by max-min fairness: the actions share the space, and within each action the credentials do.
- * Whoever needs less than an equal share loses nothing, and the others lose their oldest entries.
+ * Chooses the entries that stay in a full file, by max-min fairness: the actions share the space, and within each
+ * action the credentials do. Whoever needs less than an equal share loses nothing, and the others lose their oldest
+ * entries.
  */
 final class FairShare {
     private FairShare() {}
@@ -51,7 +52,10 @@ final class FairShare {
         return lines.stream().collect(Collectors.groupingBy(key)).values();
     }
 
-    /** Fair queueing: the next line comes from the queue that has had the fewest bytes, and among equals it is the newest. */
+    /**
+     * Fair queueing: the next line comes from the queue that has had the fewest bytes, and among equals it is the
+     * newest.
+     */
     private static List<Line> interleave(Collection<List<Line>> queues) {
         record Queued(long bytesBefore, Line line) {}
         List<Queued> all = new ArrayList<>();

@@ -14,8 +14,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the hash of the generated API key beside the data: one line {@code sha256 HEX} in {@code ditto_auth/http_api_key}. The key
- * itself is shown once, when it is made; who has lost it deletes the file, and the next start makes another one.
+ * Keeps the hash of the generated API key beside the data: one line {@code sha256 HEX} in
+ * {@code ditto_auth/http_api_key}. The key itself is shown once, when it is made; who has lost it deletes the file, and
+ * the next start makes another one.
  */
 public final class ApiKeyFile {
     private static final String PREFIX = "sha256 ";

@@ -40,8 +40,8 @@ import org.slf4j.event.Level;
 /**
  * The API keys of one database. They are stored in its local state, and verified against a copy in memory. Thread-safe.
  *
- * <p>No key outlives the key that created it: it expires no later, and is revoked with it. None outranks it either, because only an
- * unrestricted administrator creates keys.
+ * <p>No key outlives the key that created it: it expires no later, and is revoked with it. None outranks it either,
+ * because only an unrestricted administrator creates keys.
  */
 public final class ApiKeys implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiKeys.class);
@@ -52,7 +52,10 @@ public final class ApiKeys implements AutoCloseable {
     private final boolean isReplicated;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
-    /** Holds a revoked key until its removal is durable. Keys are added and revoked under this object's monitor, which never waits. */
+    /**
+     * Holds a revoked key until its removal is durable. Keys are added and revoked under this object's monitor, which
+     * never waits.
+     */
     private final Map<String, Entry> byHash = new ConcurrentHashMap<>();
     /** Held during a write, which may wait long for the database's write lock. */
     private final ReentrantLock writing = new ReentrantLock();
@@ -108,7 +111,8 @@ public final class ApiKeys implements AutoCloseable {
     /**
      * Creates a key, durably. It expires with its creator at the latest.
      *
-     * @throws Refusal 409 if the name is taken, or the database has too many keys; 401 if the creator is no longer valid
+     * @throws Refusal 409 if the name is taken, or the database has too many keys; 401 if the creator is no longer
+     *     valid
      */
     public Created create(KeyRequest request, Principal creator) {
         String secret = ApiKey.generate(random);
@@ -202,7 +206,10 @@ public final class ApiKeys implements AutoCloseable {
                 .toList();
     }
 
-    /** The time until the first key expires: negative while an expired key is not revoked, and infinite if no key expires. */
+    /**
+     * The time until the first key expires: negative while an expired key is not revoked, and infinite if no key
+     * expires.
+     */
     public double secondsToFirstExpiry() {
         return list().stream()
                 .map(IssuedKey::expiresAt)
@@ -214,8 +221,8 @@ public final class ApiKeys implements AutoCloseable {
     }
 
     /**
-     * Refuses a key and its descendants at once, and returns when their removal is durable. If the write fails, they stay refused until the
-     * database is opened again, and the call can be repeated.
+     * Refuses a key and its descendants at once, and returns when their removal is durable. If the write fails, they
+     * stay refused until the database is opened again, and the call can be repeated.
      *
      * @param nameOrKey the key itself serves whoever has found it leaked, and does not know its name
      * @throws Refusal 404
@@ -316,7 +323,10 @@ public final class ApiKeys implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    /** Invalidates the principals of all keys, and stores their last uses, unless the term of a cluster's leader has ended. */
+    /**
+     * Invalidates the principals of all keys, and stores their last uses, unless the term of a cluster's leader has
+     * ended.
+     */
     @Override
     public void close() {
         closed.countDown();

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the principal of a request by its {@code Authorization} header: {@code Bearer CREDENTIAL}, or the bare credential. */
+/**
+ * Finds the principal of a request by its {@code Authorization} header: {@code Bearer CREDENTIAL}, or the bare
+ * credential.
+ */
 public final class Authentication implements Filter {
     private static final String SCHEME = "bearer ";
 

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The login providers of one database. The operator can give it its own, which are stored in its {@link DatabaseConfiguration} with their
- * secrets. The server's options apply to the main database, and to each other one while that has no provider of its own. Thread-safe.
+ * The login providers of one database. The operator can give it its own, which are stored in its
+ * {@link DatabaseConfiguration} with their secrets. The server's options apply to the main database, and to each other
+ * one while that has no provider of its own. Thread-safe.
  */
 public final class DatabaseProviders {
     private static final Logger log = LoggerFactory.getLogger(DatabaseProviders.class);
@@ -79,7 +80,9 @@ public final class DatabaseProviders {
         });
     }
 
-    /** Describes those that are in effect, without secrets. Their {@code source} is {@code database} or {@code server}. */
+    /**
+     * Describes those that are in effect, without secrets. Their {@code source} is {@code database} or {@code server}.
+     */
     public List<Value.Struct> describe() {
         return locked(() -> current().describe(databaseId).stream()
                 .map(provider -> {
@@ -92,7 +95,8 @@ public final class DatabaseProviders {
     /**
      * Durably adds a provider, or replaces the one of its name, and returns that name.
      *
-     * @param user gets the providers that are then in effect. Its calls come one at a time, in the order of the changes.
+     * @param user gets the providers that are then in effect. Its calls come one at a time, in the order of the
+     *     changes.
      * @throws IbidException when the definition is invalid
      * @throws Refusal 409 when the database has too many
      */

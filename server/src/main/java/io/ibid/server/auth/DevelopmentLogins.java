@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Development logins, which grant every right. With a development token, a device must present that token. Without one, any token is
- * accepted, but only while the server has no provider and the request can only have come from this machine. Thread-safe.
+ * Development logins, which grant every right. With a development token, a device must present that token. Without one,
+ * any token is accepted, but only while the server has no provider and the request can only have come from this
+ * machine. Thread-safe.
  */
 final class DevelopmentLogins {
     static final String USER_ID = "development";

@@ -35,13 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues, verifies and revokes the credentials of one database's devices: a token for this server, and a certificate for other peers. A peer
- * that accepts WebSockets but is no server issues only tokens, and they do not open its HTTP API. Thread-safe.
+ * Issues, verifies and revokes the credentials of one database's devices: a token for this server, and a certificate
+ * for other peers. A peer that accepts WebSockets but is no server issues only tokens, and they do not open its HTTP
+ * API. Thread-safe.
  */
 public final class DeviceCredentials {
     private static final Logger log = LoggerFactory.getLogger(DeviceCredentials.class);
 
-    /** The local state's entry with the fingerprint under which development certificates were issued; absent if none is in use. */
+    /**
+     * The local state's entry with the fingerprint under which development certificates were issued; absent if none is
+     * in use.
+     */
     private static final String NAMESPACE = "logins";
 
     private static final String DEVELOPMENT_ENTRY = "development";
@@ -66,7 +70,10 @@ public final class DeviceCredentials {
         }
     }
 
-    /** Also tells the database's peer port whether to require credentials, and ends the development logins of another configuration. */
+    /**
+     * Also tells the database's peer port whether to require credentials, and ends the development logins of another
+     * configuration.
+     */
     public DeviceCredentials(OpenDatabase database, IdentityProviders providers, InstantSource clock) {
         this.database = database;
         this.known = new KnownLogins(database);
@@ -108,8 +115,8 @@ public final class DeviceCredentials {
     }
 
     /**
-     * Keeps the fingerprint out of a backup, whose reader could test guesses of the development token against it. The restored server then
-     * revokes the development logins, as after a change of that token.
+     * Keeps the fingerprint out of a backup, whose reader could test guesses of the development token against it. The
+     * restored server then revokes the development logins, as after a change of that token.
      */
     public static void withholdDevelopmentToken(Checkpoint backup) {
         Value fingerprint = backup.localState(NAMESPACE).get(DEVELOPMENT_ENTRY);
@@ -268,7 +275,9 @@ public final class DeviceCredentials {
         }
     }
 
-    /** The principal of a device token on the HTTP API, which is never an administrator; null for any other credential. */
+    /**
+     * The principal of a device token on the HTTP API, which is never an administrator; null for any other credential.
+     */
     public @Nullable Principal principal(String credential) {
         Token token = rotation == null ? null : tokens.verifyCached(credential);
         if (token == null) {

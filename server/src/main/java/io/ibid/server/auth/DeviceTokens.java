@@ -32,7 +32,10 @@ import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the JSON web tokens (ES256) of one database's devices. Whether a token is still valid is decided by the caller. Thread-safe. */
+/**
+ * Writes and reads the JSON web tokens (ES256) of one database's devices. Whether a token is still valid is decided by
+ * the caller. Thread-safe.
+ */
 final class DeviceTokens {
     private static final String USE = "use";
     private static final String DEVICE = "device";
@@ -95,7 +98,10 @@ final class DeviceTokens {
         keys.put(0, new Key(deviceKeys));
     }
 
-    /** From now on only the generations of these authorities are trusted. Each but the first signs with its authority's key. */
+    /**
+     * From now on only the generations of these authorities are trusted. Each but the first signs with its authority's
+     * key.
+     */
     void trust(Authorities authorities) {
         keys.putIfAbsent(authorities.generation(), new Key(authorities.current().keys()));
         keys.putIfAbsent(
@@ -194,7 +200,10 @@ final class DeviceTokens {
         return new Token(claims.getSubject(), grant, DevelopmentLogins.ANY_TOKEN);
     }
 
-    /** As {@link #verify}, for a token that comes with every HTTP request: checking the signature costs more than most statements. */
+    /**
+     * As {@link #verify}, for a token that comes with every HTTP request: checking the signature costs more than most
+     * statements.
+     */
     @Nullable
     Token verifyCached(String text) {
         synchronized (verified) {

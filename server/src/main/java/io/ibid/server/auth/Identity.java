@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lifetime how long the device's credentials are valid
  * @param metadata the identity service metadata, which other peers see and revocations can select by
  * @param clientInfo any JSON for the application on the device
- * @param tokenIssuedAt set when the provider only verifies a token that was issued earlier. A revocation since then rejects the login,
- *     because the issuer cannot withdraw the token.
+ * @param tokenIssuedAt set when the provider only verifies a token that was issued earlier. A revocation since then
+ *     rejects the login, because the issuer cannot withdraw the token.
  */
 record Identity(
         String userId,

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The ways in which devices can log in to a server, or to one of its databases: providers, and development logins. Immutable. */
+/**
+ * The ways in which devices can log in to a server, or to one of its databases: providers, and development logins.
+ * Immutable.
+ */
 public final class IdentityProviders {
     private final Map<String, IdentityProvider> byName;
     private final DevelopmentLogins development;
@@ -53,7 +56,8 @@ public final class IdentityProviders {
     /**
      * The providers of a database that has some of its own.
      *
-     * @param keepsServers whether the server's providers and development token serve too, where the database has none of their name
+     * @param keepsServers whether the server's providers and development token serve too, where the database has none
+     *     of their name
      */
     IdentityProviders withOwn(List<IdentityProvider> own, @Nullable String ownToken, boolean keepsServers) {
         Map<String, IdentityProvider> all = new LinkedHashMap<>(keepsServers ? byName : Map.of());

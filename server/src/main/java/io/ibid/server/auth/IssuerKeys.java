@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of an OpenID Connect issuer, found by discovery and cached. Nothing is fetched before the first login, so the server
- * starts while the issuer is down.
+ * The public keys of an OpenID Connect issuer, found by discovery and cached. Nothing is fetched before the first
+ * login, so the server starts while the issuer is down.
  *
- * <p>A key is unknown only if a fetch that began after the login arrived does not have it, so no login is rejected during a key rotation.
- * Concurrent logins share that fetch. Thread-safe; blocks.
+ * <p>A key is unknown only if a fetch that began after the login arrived does not have it, so no login is rejected
+ * during a key rotation. Concurrent logins share that fetch. Thread-safe; blocks.
  */
 final class IssuerKeys {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
@@ -155,7 +155,10 @@ final class IssuerKeys {
         }
     }
 
-    /** A document at another URL may name any issuer, such as its inner address. Only the {@code iss} of the tokens counts then. */
+    /**
+     * A document at another URL may name any issuer, such as its inner address. Only the {@code iss} of the tokens
+     * counts then.
+     */
     private URI keySetUrl(Value.Struct discovery) throws LoginException {
         if (isStandard && !discovery.get("issuer").equals(Value.of(issuer))) {
             throw client.failure("names another \"issuer\" in its discovery document, " + quote(discovery.get("issuer"))

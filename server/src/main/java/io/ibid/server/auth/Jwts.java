@@ -33,7 +33,9 @@ final class Jwts {
         }
     }
 
-    /** Whether the token is signed with RSA, ECDSA or EdDSA. With HMAC, anybody could sign with the issuer's public key. */
+    /**
+     * Whether the token is signed with RSA, ECDSA or EdDSA. With HMAC, anybody could sign with the issuer's public key.
+     */
     static boolean isAsymmetric(SignedJWT jwt) {
         return JWSAlgorithm.Family.SIGNATURE.contains(jwt.getHeader().getAlgorithm());
     }
@@ -51,7 +53,9 @@ final class Jwts {
         }
     }
 
-    /** Uses the JDK, because Nimbus needs a further library for EdDSA. Like Nimbus, it understands no critical header. */
+    /**
+     * Uses the JDK, because Nimbus needs a further library for EdDSA. Like Nimbus, it understands no critical header.
+     */
     private static boolean verifyEdDsa(SignedJWT jwt, OctetKeyPair key) throws GeneralSecurityException {
         if (jwt.getHeader().getCriticalParams() != null) {
             return false;

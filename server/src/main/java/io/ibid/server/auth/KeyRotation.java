@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
-/** Holds the keys with which one server database signs logins, and replaces them. Each step is durable before it takes effect. Thread-safe. */
+/**
+ * Holds the keys with which one server database signs logins, and replaces them. Each step is durable before it takes
+ * effect. Thread-safe.
+ */
 public final class KeyRotation {
     private final OpenDatabase database;
     private final DeviceTokens tokens;
@@ -112,8 +115,8 @@ public final class KeyRotation {
     }
 
     /**
-     * Adds the certificate and the token to the response to a login. A login during an overlap has a second token, to which the device
-     * switches when it learns of the retirement.
+     * Adds the certificate and the token to the response to a login. A login during an overlap has a second token, to
+     * which the device switches when it learns of the retirement.
      *
      * @throws io.ibid.core.error.IbidException see {@link CertificateAuthority#issue(PeerKey, Grant)}
      */

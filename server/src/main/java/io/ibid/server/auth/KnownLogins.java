@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/** Tells what a revocation does to the devices that a server knows: those of its mesh, and those that have only logged in. Thread-safe. */
+/**
+ * Tells what a revocation does to the devices that a server knows: those of its mesh, and those that have only logged
+ * in. Thread-safe.
+ */
 final class KnownLogins {
     private final OpenDatabase database;
     /** The oldest first. Guarded by itself. */

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The routes of a login: {@code GET /_ditto/auth/cert} returns a challenge, and {@code POST /_ditto/auth/login} exchanges the signed
- * challenge and the user's token for credentials. Status 401 means that the token is rejected, and 503 that the device should retry.
+ * The routes of a login: {@code GET /_ditto/auth/cert} returns a challenge, and {@code POST /_ditto/auth/login}
+ * exchanges the signed challenge and the user's token for credentials. Status 401 means that the token is rejected, and
+ * 503 that the device should retry.
  */
 public final class Login {
     private static final Logger log = LoggerFactory.getLogger(Login.class);
@@ -67,7 +68,10 @@ public final class Login {
         return key;
     }
 
-    /** The id of the database whose leader must serve a login. The body is kept for {@link #login}, which reports what is wrong with it. */
+    /**
+     * The id of the database whose leader must serve a login. The body is kept for {@link #login}, which reports what
+     * is wrong with it.
+     */
     public static String databaseOf(Exchange exchange, Databases databases) throws InterruptedException {
         RequestBody.buffer(exchange.request(), new Limit(LOGIN_REQUEST_BYTES, null), Login::invalidBody);
         if (exchange.namesDatabase()) {

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the literals of a condition whose removal could make it cover more. Removing an element from the list in {@code x IN [...]} only
- * narrows a condition, unless a negation, or an expression whose effect is not known here, surrounds the test.
+ * Finds the literals of a condition whose removal could make it cover more. Removing an element from the list in
+ * {@code x IN [...]} only narrows a condition, unless a negation, or an expression whose effect is not known here,
+ * surrounds the test.
  */
 final class NegatedLists {
     private final Set<Value> literals = new HashSet<>();

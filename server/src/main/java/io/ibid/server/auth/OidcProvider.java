@@ -33,7 +33,8 @@ public final class OidcProvider implements IdentityProvider {
 
     /**
      * @param issuer what tokens have as {@code iss}
-     * @param discoveryUrl of the discovery document or of the key set; null: the document is at its standard place below the issuer
+     * @param discoveryUrl of the discovery document or of the key set; null: the document is at its standard place
+     *     below the issuer
      * @param audiences a token must have one of them; <code>{database}</code> in one stands for the id of the database
      * @param audienceClaim the claim that holds the audience
      * @param userClaim the claim that becomes the user id

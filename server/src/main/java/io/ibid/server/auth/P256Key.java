@@ -11,8 +11,8 @@ import org.bouncycastle.crypto.signers.PlainDSAEncoding;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 
 /**
- * A public key on P-256 that verifies ECDSA signatures over SHA-256. Bouncy Castle does that several times as fast as the JDK, which decides
- * how fast a fleet can log in and reconnect. Thread-safe.
+ * A public key on P-256 that verifies ECDSA signatures over SHA-256. Bouncy Castle does that several times as fast as
+ * the JDK, which decides how fast a fleet can log in and reconnect. Thread-safe.
  */
 final class P256Key {
     private static final ECDomainParameters CURVE = new ECDomainParameters(CustomNamedCurves.getByName("P-256"));

@@ -15,16 +15,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Permissions whose rules contain placeholders for a token's claims: {@code _id.shop == {{shop}}} or {@code _id.shop IN {{shops}}}.
+ * Permissions whose rules contain placeholders for a token's claims: {@code _id.shop == {{shop}}} or {@code _id.shop IN
+ * {{shops}}}.
  *
- * <p>A claim never becomes query text. It is inserted as a JSON literal, which both query languages read as one value, and a placeholder
- * may not stand inside quotes or a comment, where a literal could end them.
+ * <p>A claim never becomes query text. It is inserted as a JSON literal, which both query languages read as one value,
+ * and a placeholder may not stand inside quotes or a comment, where a literal could end them.
  *
- * <p>Issuers omit a list that is empty. So after IN a missing claim is an empty list, unless that could grant more than a present one, as
- * with {@code NOT IN}. Immutable.
+ * <p>Issuers omit a list that is empty. So after IN a missing claim is an empty list, unless that could grant more than
+ * a present one, as with {@code NOT IN}. Immutable.
  */
 final class PermissionsTemplate {
-    /** Matches quoted text and comments as a whole, so that the last alternative finds only the placeholders outside them. */
+    /**
+     * Matches quoted text and comments as a whole, so that the last alternative finds only the placeholders outside
+     * them.
+     */
     private static final Pattern TOKEN = Pattern.compile(
             String.join(
                     "|",
@@ -86,13 +90,19 @@ final class PermissionsTemplate {
         return Value.Array.EMPTY;
     }
 
-    /** Whether the token says that the claim has a value elsewhere: as a distributed claim of OpenID Connect, or by Entra's flag. */
+    /**
+     * Whether the token says that the claim has a value elsewhere: as a distributed claim of OpenID Connect, or by
+     * Entra's flag.
+     */
     private static boolean isLeftOut(Value.Struct claims, String name) {
         return (claims.get("_claim_names") instanceof Value.Struct names && names.get(name) instanceof Value.Text)
                 || (name.equals("groups") && claims.get("hasgroups").equals(Value.TRUE));
     }
 
-    /** Tries the whole name first, because claims like {@code https://example.com/shop} contain dots; then reads it as a path. */
+    /**
+     * Tries the whole name first, because claims like {@code https://example.com/shop} contain dots; then reads it as a
+     * path.
+     */
     private static Value claim(Value.Struct claims, String name) {
         Value value = claims.get(name);
         for (int dot = name.indexOf('.');

@@ -30,8 +30,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends HTTP requests to one provider, with bounds on their time, their number and the size of the response. Follows no redirects. Errors
- * never quote the response, which may echo a token. Thread-safe; blocks.
+ * Sends HTTP requests to one provider, with bounds on their time, their number and the size of the response. Follows no
+ * redirects. Errors never quote the response, which may echo a token. Thread-safe; blocks.
  */
 public final class ProviderClient {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
@@ -136,7 +136,10 @@ public final class ProviderClient {
         return LoginException.unavailable(subject + " " + predicate);
     }
 
-    /** Retries once when no response began: the provider may have closed a pooled connection just as the request was sent. */
+    /**
+     * Retries once when no response began: the provider may have closed a pooled connection just as the request was
+     * sent.
+     */
     private Response exchangeWithRetry(HttpRequest request, long deadline)
             throws ExecutionException, InterruptedException, TimeoutException {
         CompletableFuture<Integer> status = new CompletableFuture<>();

@@ -58,7 +58,10 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
                 + (key.expiresAt() == null ? "never" : key.expiresAt()) + ")";
     }
 
-    /** A new CA would end the logins too, but the server would then reject the later signed versions that only read-only devices have. */
+    /**
+     * A new CA would end the logins too, but the server would then reject the later signed versions that only read-only
+     * devices have.
+     */
     private void revokeLogins(String databaseId, Path folder, DataCipher cipher, Checkpoint store) {
         CertificateAuthority signer = Authorities.load(
                         store.localState(Authorities.NAMESPACE).get(Authorities.ENTRY), folder, databaseId, cipher)

@@ -94,7 +94,10 @@ public final class WebhookProvider implements IdentityProvider {
         return new Identity(userId(json), permissions(json), lifetime(json), metadata(json), clientInfo(json), null);
     }
 
-    /** The server cannot see whether a webhook checks the database, so it tells the operator once when that begins to matter. */
+    /**
+     * The server cannot see whether a webhook checks the database, so it tells the operator once when that begins to
+     * matter.
+     */
     private void warnIfShared(String databaseId) {
         String first = firstDatabaseId.compareAndExchange(null, databaseId);
         if (databaseIds.isEmpty() && first != null && !first.equals(databaseId) && !hasWarned.getAndSet(true)) {

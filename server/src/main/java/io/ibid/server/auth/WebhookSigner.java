@@ -24,7 +24,9 @@ public final class WebhookSigner {
 
     private final List<SecretKeySpec> keys;
 
-    /** @param secrets each is padded base64, which may be wrapped into lines; any other text stands for its UTF-8 bytes */
+    /**
+     * @param secrets each is padded base64, which may be wrapped into lines; any other text stands for its UTF-8 bytes
+     */
     public WebhookSigner(List<String> secrets) {
         keys = secrets.stream()
                 .map(secret -> new SecretKeySpec(decode(secret), HMAC))

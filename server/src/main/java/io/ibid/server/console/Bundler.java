@@ -19,11 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Joins the console's modules and libraries into one script, and its style sheets into one, so that the build needs no JavaScript tool.
+ * Joins the console's modules and libraries into one script, and its style sheets into one, so that the build needs no
+ * JavaScript tool.
  *
- * <p>Each file becomes a CommonJS function. Libraries come in that form. The console's own modules are ES modules, and may use these
- * statements, each beginning a line: <code>import { a, b as c } from</code>, {@code import library from}, {@code export * from}, and
- * {@code export} before a function, class or constant. Imports must not form a cycle.
+ * <p>Each file becomes a CommonJS function. Libraries come in that form. The console's own modules are ES modules, and
+ * may use these statements, each beginning a line: <code>import { a, b as c } from</code>, {@code import library from},
+ * {@code export * from}, and {@code export} before a function, class or constant. Imports must not form a cycle.
  */
 final class Bundler {
     private static final Pattern IMPORT = Pattern.compile("(?m)^import (\\{[^}]*}|\\w+) from '([^']+)';");
@@ -35,7 +36,9 @@ final class Bundler {
     private static final Pattern SOURCE_MAP = Pattern.compile("(?m)^//# sourceMappingURL=.*");
     private static final Pattern STYLE_IMPORT = Pattern.compile("(?m)^@import '([^']+)';");
 
-    /** Runs a module when it is first required. The export lets the browser's console and the tests reach the modules. */
+    /**
+     * Runs a module when it is first required. The export lets the browser's console and the tests reach the modules.
+     */
     private static final String LOADER = """
             const definitions = new Map();
             const modules = new Map();

@@ -22,8 +22,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Serves the console without a key: its page at {@code /}, and its files below {@code /console/}. Both paths may begin with the id of a
- * database. The page has only relative links, so it also works under a proxy's prefix. No rate limit applies, so each file is prepared only once.
+ * Serves the console without a key: its page at {@code /}, and its files below {@code /console/}. Both paths may begin
+ * with the id of a database. The page has only relative links, so it also works under a proxy's prefix. No rate limit
+ * applies, so each file is prepared only once.
  */
 public final class ConsoleFiles implements Filter {
     private static final Pattern FILE =

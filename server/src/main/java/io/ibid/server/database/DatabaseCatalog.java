@@ -23,9 +23,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The durable list of a server's further databases, and their folders, which lie beside the main database's. The list is in the main
- * database's local state. It records a creation or a drop before the folder changes, so that the next start completes what a crash
- * interrupted. No folder that is not on the list is ever opened or deleted. The caller serializes calls.
+ * The durable list of a server's further databases, and their folders, which lie beside the main database's. The list
+ * is in the main database's local state. It records a creation or a drop before the folder changes, so that the next
+ * start completes what a crash interrupted. No folder that is not on the list is ever opened or deleted. The caller
+ * serializes calls.
  */
 public final class DatabaseCatalog {
     private static final String LISTED = "databases";
@@ -60,7 +61,10 @@ public final class DatabaseCatalog {
         return drops;
     }
 
-    /** Makes a backup's main database list its other databases. A cluster keeps no list in a store, and a restored server needs one. */
+    /**
+     * Makes a backup's main database list its other databases. A cluster keeps no list in a store, and a restored
+     * server needs one.
+     */
     public static void listInBackup(BackupSource main, List<BackupSource> all) {
         Map<String, Value> listed = new TreeMap<>();
         all.forEach(source -> listed.put(source.databaseId(), CREATED));

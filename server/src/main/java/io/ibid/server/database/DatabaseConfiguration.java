@@ -8,9 +8,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /**
- * What the operator has configured for one database, in named sections such as {@code limits}. A feature owns its section, validates it, and
- * has the routes for it. The sections are in the database's local state, so they are replicated with it and dropped with it. They may hold
- * secrets, and belong only in the operator's backups. Thread-safe.
+ * What the operator has configured for one database, in named sections such as {@code limits}. A feature owns its
+ * section, validates it, and has the routes for it. The sections are in the database's local state, so they are
+ * replicated with it and dropped with it. They may hold secrets, and belong only in the operator's backups.
+ * Thread-safe.
  */
 public final class DatabaseConfiguration {
     /** The namespace in the local state. */
@@ -25,7 +26,10 @@ public final class DatabaseConfiguration {
         state.list(NAMESPACE).forEach((name, section) -> sections.put(name, (Value.Struct) section));
     }
 
-    /** The section, which is empty until it is set. It is the same instance until it is updated, so a reader may cache what it parses. */
+    /**
+     * The section, which is empty until it is set. It is the same instance until it is updated, so a reader may cache
+     * what it parses.
+     */
     public Value.Struct section(String name) {
         return sections.getOrDefault(name, Value.Struct.EMPTY);
     }

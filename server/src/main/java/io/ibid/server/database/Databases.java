@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The databases of a server. A database is <em>hosted</em> while it is open in this process, with the state of each feature. A single server
- * hosts all its databases; a server of a cluster hosts those that it leads. Thread-safe.
+ * The databases of a server. A database is <em>hosted</em> while it is open in this process, with the state of each
+ * feature. A single server hosts all its databases; a server of a cluster hosts those that it leads. Thread-safe.
  */
 public abstract class Databases implements AutoCloseable {
     /** The first segments of routes, and a host name that would take over the requests for the main database. */
@@ -50,8 +50,9 @@ public abstract class Databases implements AutoCloseable {
     }
 
     /**
-     * Gives each hosted database, present and future, a state of a feature. States open in the order of these calls, so an opener may use
-     * earlier ones. A state that is {@link AutoCloseable} is closed before its database. Call this only while the server starts.
+     * Gives each hosted database, present and future, a state of a feature. States open in the order of these calls, so
+     * an opener may use earlier ones. A state that is {@link AutoCloseable} is closed before its database. Call this
+     * only while the server starts.
      */
     public <T> PerDatabase<T> attach(Function<HostedDatabase, T> opener) {
         PerDatabase<T> feature = new PerDatabase<>(opener);
@@ -78,7 +79,10 @@ public abstract class Databases implements AutoCloseable {
         return require(mainId());
     }
 
-    /** An entry of the main database's local state, as this server has it now. Null if it is absent, or the store is not open here. */
+    /**
+     * An entry of the main database's local state, as this server has it now. Null if it is absent, or the store is not
+     * open here.
+     */
     public @Nullable Value mainState(String namespace, String name) {
         HostedDatabase main = hosted(mainId());
         return main == null ? null : main.open().localState().get(namespace, name);
@@ -145,7 +149,9 @@ public abstract class Databases implements AutoCloseable {
         domains = HostRouting.parseDomains(given);
     }
 
-    /** How often a database with this id, ignoring case, was dropped. That tells the present one from its predecessors. */
+    /**
+     * How often a database with this id, ignoring case, was dropped. That tells the present one from its predecessors.
+     */
     public abstract int dropsOf(String id);
 
     /** Whether requests for a database can be served now, here or by its leader. */
@@ -179,7 +185,10 @@ public abstract class Databases implements AutoCloseable {
         hosted.put(main.databaseId(), new HostedDatabase(main, dropsOf(main.databaseId())));
     }
 
-    /** Opens the states of all features and starts sync. If that fails, the states are closed, and the database stays open. */
+    /**
+     * Opens the states of all features and starts sync. If that fails, the states are closed, and the database stays
+     * open.
+     */
     protected final HostedDatabase host(OpenDatabase opened) {
         HostedDatabase database = new HostedDatabase(opened, dropsOf(opened.databaseId()));
         try {

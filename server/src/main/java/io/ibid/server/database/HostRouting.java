@@ -12,10 +12,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the database that a {@code Host} header names. A mistake must not lead to the main database, since the operator key opens that too.
+ * Finds the database that a {@code Host} header names. A mistake must not lead to the main database, since the operator
+ * key opens that too.
  *
- * <p>With domains, a name below one of them is a database's or gets 404, and every other name is the server's own. Without, the server
- * cannot tell its own name from an unknown database's, so a first label counts only if a database has that id, or has had it. Thread-safe.
+ * <p>With domains, a name below one of them is a database's or gets 404, and every other name is the server's own.
+ * Without, the server cannot tell its own name from an unknown database's, so a first label counts only if a database
+ * has that id, or has had it. Thread-safe.
  */
 public final class HostRouting {
     private static final Pattern DOMAIN = Pattern.compile("(?![0-9.]+$)[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
@@ -80,7 +82,9 @@ public final class HostRouting {
         return id;
     }
 
-    /** Whether {@link #resolve} has taken this host for the server's own only because it knows no database with that id. */
+    /**
+     * Whether {@link #resolve} has taken this host for the server's own only because it knows no database with that id.
+     */
     public boolean isGuessed(@Nullable String host) {
         return domains.isEmpty() && label(host) != null;
     }
@@ -93,7 +97,10 @@ public final class HostRouting {
         }
     }
 
-    /** @throws Refusal 409 if a new database with this id would take this host, or one of {@link #noteOwn}, away from the main database */
+    /**
+     * @throws Refusal 409 if a new database with this id would take this host, or one of {@link #noteOwn}, away from
+     *     the main database
+     */
     public void requireUnused(String id, @Nullable String host) {
         String label = id.toLowerCase(Locale.ROOT);
         boolean isUsed = label.equals(label(host)) || ownLabels.contains(label);

@@ -9,7 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One database of a server, with the state that features keep for it. Any thread may use it; only {@link Databases} opens and closes it. */
+/**
+ * One database of a server, with the state that features keep for it. Any thread may use it; only {@link Databases}
+ * opens and closes it.
+ */
 public final class HostedDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(HostedDatabase.class);
 
@@ -56,7 +59,10 @@ public final class HostedDatabase {
         return Objects.requireNonNull(states.get(feature), "the state of a feature was requested before it was opened");
     }
 
-    /** Whether the server has stopped serving it, because it was dropped or has another leader. Its keys are invalid then. */
+    /**
+     * Whether the server has stopped serving it, because it was dropped or has another leader. Its keys are invalid
+     * then.
+     */
     public boolean isReleased() {
         return isReleased;
     }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The databases of a single server. The main database belongs to whoever started the server, and stays open after it. Thread-safe. */
+/**
+ * The databases of a single server. The main database belongs to whoever started the server, and stays open after it.
+ * Thread-safe.
+ */
 public final class LocalDatabases extends Databases {
     private static final Logger LOG = LoggerFactory.getLogger(LocalDatabases.class);
 

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves one feed's events from its outbox to its sink, on a thread of its own. It holds neither a lock nor a snapshot while it waits for the
- * sink, so a slow sink delays nothing else. It retries every failure with backoff, until it ends or its event is skipped.
+ * Moves one feed's events from its outbox to its sink, on a thread of its own. It holds neither a lock nor a snapshot
+ * while it waits for the sink, so a slow sink delays nothing else. It retries every failure with backoff, until it ends
+ * or its event is skipped.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
@@ -123,7 +124,9 @@ final class Delivery {
         return last != null && last.event != null && last.event.sequence() <= skipped ? null : last;
     }
 
-    /** Any thread. Gives up the event of a {@link #problem}, durably. An attempt that is in flight may still deliver it. */
+    /**
+     * Any thread. Gives up the event of a {@link #problem}, durably. An attempt that is in flight may still deliver it.
+     */
     void skip(FailedEvent event) throws InterruptedException {
         reportedDrops.incrementAndGet();
         store.skip(feed, event.end());
@@ -313,8 +316,8 @@ final class Delivery {
     }
 
     /**
-     * Any thread. Stops the deliveries within a time that does not grow with their number. The second interrupt abandons a last position
-     * that waits for a transaction, or for a log that is unreachable.
+     * Any thread. Stops the deliveries within a time that does not grow with their number. The second interrupt
+     * abandons a last position that waits for a transaction, or for a log that is unreachable.
      */
     static void stop(List<Delivery> deliveries) {
         deliveries.forEach(delivery -> delivery.isStopping = true);

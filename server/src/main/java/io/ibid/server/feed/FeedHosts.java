@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hosts to which the operator lets the feeds of one database send. Names are compared as text and never resolved, so another spelling of an
- * address is refused, and DNS cannot widen the list.
+ * The hosts to which the operator lets the feeds of one database send. Names are compared as text and never resolved,
+ * so another spelling of an address is refused, and DNS cannot widen the list.
  *
  * @param patterns each is {@code HOST}, {@code *.DOMAIN} or {@code *}, in lower case, and may end with {@code :PORT}
  */

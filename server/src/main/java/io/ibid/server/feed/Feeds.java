@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The change feeds of one database: keeps one {@link Delivery} running for each definition in the store. Thread-safe. */
+/**
+ * The change feeds of one database: keeps one {@link Delivery} running for each definition in the store. Thread-safe.
+ */
 public final class Feeds implements AutoCloseable {
     private record Running(Delivery delivery, FeedMeters meters) {}
 
@@ -134,7 +136,10 @@ public final class Feeds implements AutoCloseable {
         }
     }
 
-    /** Stops the deliveries whose definition is gone or replaced, and then starts the missing ones. A replaced feed stays listed meanwhile. */
+    /**
+     * Stops the deliveries whose definition is gone or replaced, and then starts the missing ones. A replaced feed
+     * stays listed meanwhile.
+     */
     private void reconcile() {
         threads.lock();
         try {

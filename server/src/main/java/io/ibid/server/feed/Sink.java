@@ -3,7 +3,10 @@ package io.ibid.server.feed;
 import io.ibid.core.store.image.FeedEvent;
 import java.util.List;
 
-/** Where one feed's events go. Confined to the feed's thread, which is interrupted when the feed stops. A call that failed is repeated later. */
+/**
+ * Where one feed's events go. Confined to the feed's thread, which is interrupted when the feed stops. A call that
+ * failed is repeated later.
+ */
 public interface Sink extends AutoCloseable {
 
     /** Prepares the destination, so that a wrong one shows before the first event. Called again after each failure. */

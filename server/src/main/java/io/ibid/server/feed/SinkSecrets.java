@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Keeps track of whose the {@linkplain SinkType#secretFields secret fields} of a stored configuration are. A secret is the operator's unless
- * an administrator is known to have set it. Stateless.
+ * Keeps track of whose the {@linkplain SinkType#secretFields secret fields} of a stored configuration are. A secret is
+ * the operator's unless an administrator is known to have set it. Stateless.
  */
 final class SinkSecrets {
     /** Names the secret fields that an administrator has set. */
@@ -70,7 +70,10 @@ final class SinkSecrets {
                 : type.describe(new Fields(stored));
     }
 
-    /** @throws io.ibid.core.error.IbidException {@code validation/invalid} if a field is withheld, and the request does not set it */
+    /**
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid} if a field is withheld, and the request does
+     *     not set it
+     */
     static void requireComplete(Value.Struct stored, Value.Struct request) {
         List<String> missing = names(stored, WITHHELD).stream()
                 .filter(name -> request.indexOf(name) < 0)

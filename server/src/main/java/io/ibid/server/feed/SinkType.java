@@ -6,8 +6,9 @@ import io.ibid.server.routing.Role;
 import java.util.List;
 
 /**
- * A kind of {@link Sink}. Webhooks are built in, and other modules provide theirs through {@link java.util.ServiceLoader}. A sink's
- * configuration is a JSON object with this type's name in {@code type}; the store keeps it with the feed. Thread-safe.
+ * A kind of {@link Sink}. Webhooks are built in, and other modules provide theirs through
+ * {@link java.util.ServiceLoader}. A sink's configuration is a JSON object with this type's name in {@code type}; the
+ * store keeps it with the feed. Thread-safe.
  */
 public interface SinkType {
 
@@ -21,7 +22,10 @@ public interface SinkType {
      */
     Value.Struct configure(Fields requested, Role role);
 
-    /** Whether a configuration uses the server's own files or credentials. Only the operator may then set it, or touch its feed. */
+    /**
+     * Whether a configuration uses the server's own files or credentials. Only the operator may then set it, or touch
+     * its feed.
+     */
     default boolean needsOperator(Fields configuration) {
         return false;
     }

@@ -28,8 +28,9 @@ import javax.net.ssl.SSLException;
 /** Posts each event in a signed request. Follows no redirects, and never quotes the URL or a response. */
 final class WebhookSink implements Sink {
     /**
-     * How often a request is repeated at once if its connection closes without a response. The JDK's client reuses connections that the webhook
-     * is about to close, such as every one of an HTTP/1.0 server, and does not repeat a POST itself.
+     * How often a request is repeated at once if its connection closes without a response. The JDK's client reuses
+     * connections that the webhook is about to close, such as every one of an HTTP/1.0 server, and does not repeat a
+     * POST itself.
      */
     private static final int CONNECTION_RETRIES = 3;
 

@@ -9,7 +9,10 @@ import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
-/** Counts an authenticated request against its rate limits, and its connection against its share. Goes after authentication. */
+/**
+ * Counts an authenticated request against its rate limits, and its connection against its share. Goes after
+ * authentication.
+ */
 public final class AdmitRequests implements Filter {
     @Override
     public void apply(Exchange exchange, Runnable next) {

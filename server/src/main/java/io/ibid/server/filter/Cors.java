@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Lets web pages of other origins call the API and sync, and answers their preflight requests. Allowing every origin is safe because a browser
- * never adds a credential by itself: the server reads no cookies.
+ * Lets web pages of other origins call the API and sync, and answers their preflight requests. Allowing every origin is
+ * safe because a browser never adds a credential by itself: the server reads no cookies.
  */
 public final class Cors implements Filter {
     /** Stands for every origin. */
@@ -68,7 +68,8 @@ public final class Cors implements Filter {
     }
 
     /**
-     * Browsers apply no CORS to WebSockets, so the server decides. Clients that name no origin, and this server's own pages, always pass.
+     * Browsers apply no CORS to WebSockets, so the server decides. Clients that name no origin, and this server's own
+     * pages, always pass.
      *
      * @throws Refusal for a page of another origin that is not allowed
      */

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Takes the address of a client behind trusted proxies from {@code X-Forwarded-For}. Each proxy appends the address that it saw, and a
- * client can put anything before that. So the list is read from its end, as far as its authors are trusted.
+ * Takes the address of a client behind trusted proxies from {@code X-Forwarded-For}. Each proxy appends the address
+ * that it saw, and a client can put anything before that. So the list is read from its end, as far as its authors are
+ * trusted.
  */
 public final class ForwardedAddress implements Filter {
     /** Some proxies append the port: {@code 192.0.2.1:5000}, {@code [2001:db8::1]:5000}. */

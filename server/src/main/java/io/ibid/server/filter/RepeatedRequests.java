@@ -11,8 +11,9 @@ import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
 /**
- * Rejects a write whose {@code X-Ibid-Request-Id} has arrived before. A browser resends even a POST, without telling the page, when a
- * reused connection breaks before the response. That would increment a counter twice. Goes after authentication.
+ * Rejects a write whose {@code X-Ibid-Request-Id} has arrived before. A browser resends even a POST, without telling
+ * the page, when a reused connection breaks before the response. That would increment a counter twice. Goes after
+ * authentication.
  */
 public final class RepeatedRequests implements Filter {
     private static final HeaderName REQUEST_ID = HeaderNames.create("X-Ibid-Request-Id");

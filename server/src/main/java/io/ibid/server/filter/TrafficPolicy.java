@@ -25,12 +25,15 @@ public record TrafficPolicy(
     /**
      * What enforces a policy for one server.
      *
-     * @param onForwarded in place of {@code beforeAuthentication}, for a request that another server forwards. Its address is limited on the
-     *     leader too, so a client gains nothing by spreading its requests over the servers.
+     * @param onForwarded in place of {@code beforeAuthentication}, for a request that another server forwards. Its
+     *     address is limited on the leader too, so a client gains nothing by spreading its requests over the servers.
      */
     public record Guards(List<Filter> beforeAuthentication, List<Filter> onForwarded, UpgradeGuard upgrades) {}
 
-    /** CORS precedes the limit, so that a page can read a 429. An address has one limit for its requests and its WebSockets. */
+    /**
+     * CORS precedes the limit, so that a page can read a 429. An address has one limit for its requests and its
+     * WebSockets.
+     */
     public Guards newGuards() {
         ForwardedAddress forwarded = new ForwardedAddress(proxies);
         List<Filter> before = new ArrayList<>();

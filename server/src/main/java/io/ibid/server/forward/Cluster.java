@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a server needs from the cluster that it belongs to. Thread-safe.
  *
- * <p>The server polls {@link #databaseIds}, {@link #leaderOf} and {@link #operatorKey}, also for each request, so they must not block.
- * A method that blocks has a time limit. It then throws an {@link IbidException}: {@code cluster/unavailable} if it has certainly changed
- * nothing, and {@code cluster/outcome-unknown} otherwise.
+ * <p>The server polls {@link #databaseIds}, {@link #leaderOf} and {@link #operatorKey}, also for each request, so they
+ * must not block. A method that blocks has a time limit. It then throws an {@link IbidException}:
+ * {@code cluster/unavailable} if it has certainly changed nothing, and {@code cluster/outcome-unknown} otherwise.
  */
 public interface Cluster {
 
@@ -28,18 +28,24 @@ public interface Cluster {
     }
 
     /**
-     * The options of the main database. Its folder on this server holds the cluster's CA before the server starts, and keeps this
-     * server's audit log in {@code ditto_logs}.
+     * The options of the main database. Its folder on this server holds the cluster's CA before the server starts, and
+     * keeps this server's audit log in {@code ditto_logs}.
      */
     DatabaseOptions mainOptions();
 
     /** 32 bytes that all servers derive alike from the cluster key, and that differ for each purpose. */
     byte[] secret(String purpose);
 
-    /** Starts to lead and follow databases. The server calls it once, when its ports are open. It need not wait for a leader. */
+    /**
+     * Starts to lead and follow databases. The server calls it once, when its ports are open. It need not wait for a
+     * leader.
+     */
     void join(Member member);
 
-    /** Hands this server's databases over to the other servers, unless it is the last one. The server calls it when it begins to drain. */
+    /**
+     * Hands this server's databases over to the other servers, unless it is the last one. The server calls it when it
+     * begins to drain.
+     */
     void handOver();
 
     /**
@@ -54,12 +60,14 @@ public interface Cluster {
     /** How often each id, in lower case, was dropped. It is as current as {@link #databaseIds}, and does not block. */
     Map<String, Integer> drops();
 
-    /** Blocks until {@link #databaseIds} reflects every creation and drop that finished before this call, on any server. */
+    /**
+     * Blocks until {@link #databaseIds} reflects every creation and drop that finished before this call, on any server.
+     */
     void refresh();
 
     /**
-     * The {@link Member#address} of the server that has last claimed a database, which may be this one. Null if there is none, or if this
-     * server knows that it cannot be served now.
+     * The {@link Member#address} of the server that has last claimed a database, which may be this one. Null if there
+     * is none, or if this server knows that it cannot be served now.
      */
     @Nullable
     String leaderOf(String databaseId);
@@ -84,7 +92,10 @@ public interface Cluster {
     /** The releases that the servers run. */
     Collection<String> releases();
 
-    /** An entry of the local state in this server's replica of the main database. Null if it is absent, or the replica is not open. */
+    /**
+     * An entry of the local state in this server's replica of the main database. Null if it is absent, or the replica
+     * is not open.
+     */
     @Nullable
     Value mainState(String namespace, String name);
 
@@ -98,7 +109,10 @@ public interface Cluster {
      */
     boolean recover(String databaseId, History keep);
 
-    /** Holds every database for a backup, the main one first, whichever servers lead them. The caller closes the sources. */
+    /**
+     * Holds every database for a backup, the main one first, whichever servers lead them. The caller closes the
+     * sources.
+     */
     List<BackupSource> backupSources();
 
     /**
@@ -116,9 +130,15 @@ public interface Cluster {
     @Nullable
     ApiKey operatorKey();
 
-    /** Sets the operator key unless the cluster has one, and returns whether it did. Either way, {@link #operatorKey} is then set. */
+    /**
+     * Sets the operator key unless the cluster has one, and returns whether it did. Either way, {@link #operatorKey} is
+     * then set.
+     */
     boolean proposeOperatorKey(ApiKey generated);
 
-    /** Sets the operator key on all servers. A server that is started with another {@code --api-key} rotates the key this way. */
+    /**
+     * Sets the operator key on all servers. A server that is started with another {@code --api-key} rotates the key
+     * this way.
+     */
     void replaceOperatorKey(ApiKey given);
 }

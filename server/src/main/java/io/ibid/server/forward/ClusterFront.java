@@ -41,7 +41,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a server has only in a cluster: the port for the other servers, and the forwarding of requests and devices. Thread-safe. */
+/**
+ * What a server has only in a cluster: the port for the other servers, and the forwarding of requests and devices.
+ * Thread-safe.
+ */
 public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     private final Cluster cluster;
     private final ClusterDatabases databases;
@@ -156,7 +159,10 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         return key != null && key.matches(credential);
     }
 
-    /** Gives the cluster the operator key of this server's options, or else a new one if it has none. Returns the new one, to be shown. */
+    /**
+     * Gives the cluster the operator key of this server's options, or else a new one if it has none. Returns the new
+     * one, to be shown.
+     */
     public @Nullable String settleOperatorKey(@Nullable ApiKey given) {
         ApiKey current = cluster.operatorKey();
         if (given == null && current == null) {

@@ -10,7 +10,10 @@ import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the status of the cluster, and recoveries. Another server that asks for the status gets only this server's replicas. */
+/**
+ * Serves the status of the cluster, and recoveries. Another server that asks for the status gets only this server's
+ * replicas.
+ */
 public final class ClusterHandler {
     public static final String PATH = "/api/v5/cluster";
 

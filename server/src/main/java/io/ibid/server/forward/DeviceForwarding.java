@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the devices of both ports to their leader. The bytes of a TCP connection pass unread, so the device's TLS ends at the leader, which
- * alone authenticates it. Thread-safe.
+ * Takes the devices of both ports to their leader. The bytes of a TCP connection pass unread, so the device's TLS ends
+ * at the leader, which alone authenticates it. Thread-safe.
  */
 final class DeviceForwarding implements DeviceRouter {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceForwarding.class);

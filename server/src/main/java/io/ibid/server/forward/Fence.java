@@ -9,8 +9,8 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.ResponseGuard;
 
 /**
- * Runs one request on the leader, and holds its response back until a {@link Barrier} has shown that this server still leads. It also keeps
- * the end of a term from being reported as something else. Confined to the connection's thread.
+ * Runs one request on the leader, and holds its response back until a {@link Barrier} has shown that this server still
+ * leads. It also keeps the end of a term from being reported as something else. Confined to the connection's thread.
  */
 final class Fence implements ResponseGuard {
     /** A {@code CREATE INDEX} that times out has committed its definition. */
@@ -80,7 +80,9 @@ final class Fence implements ResponseGuard {
         }
     }
 
-    /** A database that closes fails even the commits that are in the log, and an import may fail between two commits. */
+    /**
+     * A database that closes fails even the commits that are in the log, and an import may fail between two commits.
+     */
     private boolean mayHaveWritten() {
         if (kind == RouteKind.IMPORT) {
             return exchange.mayHaveCommitted();
@@ -89,7 +91,10 @@ final class Fence implements ResponseGuard {
         return (database.open().isClosed() && RouteKind.mayWrite(exchange)) || (database.isReleased() && isMultiStep());
     }
 
-    /** Whether the end of a term can fail the handler after it has committed, as when an upload checks its key once more. */
+    /**
+     * Whether the end of a term can fail the handler after it has committed, as when an upload checks its key once
+     * more.
+     */
     private boolean isMultiStep() {
         return (kind == RouteKind.UPLOAD || kind == RouteKind.OTHER) && RouteKind.mayWrite(exchange);
     }

@@ -15,8 +15,9 @@ import io.ibid.server.sync.DeviceRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On the port for other servers: runs the requests and accepts the devices that they forward. It refuses what this server does not lead,
- * and never forwards, so forwarding cannot loop. A forwarded request is authenticated here like any other.
+ * On the port for other servers: runs the requests and accepts the devices that they forward. It refuses what this
+ * server does not lead, and never forwards, so forwarding cannot loop. A forwarded request is authenticated here like
+ * any other.
  */
 final class ForwardedArrivals implements Filter, DeviceRouter {
     private final ClusterDatabases databases;

@@ -14,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Set;
 
-/** The headers with which one server tells another whose request it forwards. They mean nothing on the port for clients. */
+/**
+ * The headers with which one server tells another whose request it forwards. They mean nothing on the port for clients.
+ */
 final class ForwardedHeaders {
     /** {@code HOST:PORT} of the client, or {@link #SERVER}. */
     static final HeaderName CLIENT = HeaderNames.create("Ibid-Client");
@@ -28,7 +30,10 @@ final class ForwardedHeaders {
     /** A value of {@code Host} that names no database. */
     static final String NO_HOST = "0.0.0.0";
 
-    /** The status with which a server that does not lead the database refuses a forwarded request, before it has any effect. */
+    /**
+     * The status with which a server that does not lead the database refuses a forwarded request, before it has any
+     * effect.
+     */
     static final int MISDIRECTED = 421;
 
     /** These describe one connection or the framing of one message, or are ours to set. */

@@ -27,8 +27,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Passes one request to a leader, and its response back. Confined to the connection's thread.
  *
- * <p>A small body is buffered. Any other stays with the client until the leader asks for it with 100 Continue, so a request can turn to
- * another leader until one has accepted it. Once a request that may write was sent whole, it is never sent again.
+ * <p>A small body is buffered. Any other stays with the client until the leader asks for it with 100 Continue, so a
+ * request can turn to another leader until one has accepted it. Once a request that may write was sent whole, it is
+ * never sent again.
  */
 final class ForwardedRequest {
     private static final int PIECE_BYTES = 16 << 10;

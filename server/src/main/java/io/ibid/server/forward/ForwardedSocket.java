@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the messages of a device's WebSocket through a tunnel, without queues, so backpressure reaches both ends. When either connection
- * ends, so does the other, and the device redials.
+ * Passes the messages of a device's WebSocket through a tunnel, without queues, so backpressure reaches both ends. When
+ * either connection ends, so does the other, and the device redials.
  */
 final class ForwardedSocket implements WsListener {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedSocket.class);

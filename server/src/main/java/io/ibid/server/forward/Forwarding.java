@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** On the port for clients: runs a request here if this server leads its database, and forwards it otherwise. Precedes authentication. */
+/**
+ * On the port for clients: runs a request here if this server leads its database, and forwards it otherwise. Precedes
+ * authentication.
+ */
 final class Forwarding implements Filter {
     private final ClusterDatabases databases;
     private final Leaders leaders;
@@ -58,8 +61,8 @@ final class Forwarding implements Filter {
     }
 
     /**
-     * A server that has missed a creation takes the new database's host name for its own. The main database then rejects every credential
-     * but the operator key, so only a request with that key pays for asking the cluster.
+     * A server that has missed a creation takes the new database's host name for its own. The main database then
+     * rejects every credential but the operator key, so only a request with that key pays for asking the cluster.
      */
     private void resolveHostAgain(Exchange exchange) {
         String host = exchange.header(HeaderNames.HOST);

@@ -31,8 +31,8 @@ final class Leaders {
     }
 
     /**
-     * Waits until this server leads the database, or an attempt at another leader succeeds. A new leader is tried even after the wait has
-     * expired, since a paused predecessor may have used it up.
+     * Waits until this server leads the database, or an attempt at another leader succeeds. A new leader is tried even
+     * after the wait has expired, since a paused predecessor may have used it up.
      *
      * @throws Refusal 503 when the wait expires or the database is halted, 404 when the database is dropped meanwhile
      */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class MachineAddress {
     private MachineAddress() {}
 
-    /** That of the machine's name, unless it is a loopback address, as on Debian. Then the first of an interface, IPv4 before IPv6. */
+    /**
+     * That of the machine's name, unless it is a loopback address, as on Debian. Then the first of an interface, IPv4
+     * before IPv6.
+     */
     static InetAddress find() throws SocketException {
         List<InetAddress> candidates = new ArrayList<>();
         List<NetworkInterface> interfaces = NetworkInterface.networkInterfaces()

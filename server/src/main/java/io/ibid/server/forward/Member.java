@@ -12,14 +12,16 @@ public interface Member {
     String url();
 
     /**
-     * Starts to serve a database that this server now leads: opens the state of each feature, which may write, and starts sync. The
-     * caller owns the database, and keeps it open until {@link #release} has returned. If this throws, nothing needs to be released.
+     * Starts to serve a database that this server now leads: opens the state of each feature, which may write, and
+     * starts sync. The caller owns the database, and keeps it open until {@link #release} has returned. If this throws,
+     * nothing needs to be released.
      */
     void serve(OpenDatabase database, Barrier barrier);
 
     /**
-     * Stops serving a database, because this server resigns, was deposed, or the database was dropped. New requests wait for the next
-     * leader, running statements get a moment to finish, and then the sessions of devices end. Does nothing for a database that is not served.
+     * Stops serving a database, because this server resigns, was deposed, or the database was dropped. New requests
+     * wait for the next leader, running statements get a moment to finish, and then the sessions of devices end. Does
+     * nothing for a database that is not served.
      */
     void release(String databaseId);
 
@@ -27,7 +29,8 @@ public interface Member {
     record Reply(int status, String body) {}
 
     /**
-     * Calls a route of another server with the operator's rights. That server serves it itself, whether it leads anything or not.
+     * Calls a route of another server with the operator's rights. That server serves it itself, whether it leads
+     * anything or not.
      *
      * @param target the path and the query
      * @throws IbidException {@code cluster/unavailable} if no response comes in time

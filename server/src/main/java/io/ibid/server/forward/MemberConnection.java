@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TLS connection to another server. It blocks, which lets a forwarder know whether a request was sent: that separates a safe retry from
- * an unknown outcome. One thread reads and one writes; any thread may close it, or ask how long it has been waiting.
+ * A TLS connection to another server. It blocks, which lets a forwarder know whether a request was sent: that separates
+ * a safe retry from an unknown outcome. One thread reads and one writes; any thread may close it, or ask how long it
+ * has been waiting.
  */
 final class MemberConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
@@ -83,7 +84,10 @@ final class MemberConnection implements AutoCloseable {
         return reader;
     }
 
-    /** Runs a task in the reading thread whenever it has waited for this long; never if the period is 0. The task may throw. */
+    /**
+     * Runs a task in the reading thread whenever it has waited for this long; never if the period is 0. The task may
+     * throw.
+     */
     void whileSilent(int periodMs, Runnable task) throws IOException {
         try {
             socket().setSoTimeout(periodMs);
@@ -149,7 +153,10 @@ final class MemberConnection implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs);
     }
 
-    /** Whether the other side has closed this idle connection. A request that was sent into it would have an unknown outcome. */
+    /**
+     * Whether the other side has closed this idle connection. A request that was sent into it would have an unknown
+     * outcome.
+     */
     boolean isStale() {
         try {
             channel.configureBlocking(false);

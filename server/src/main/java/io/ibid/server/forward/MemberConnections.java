@@ -21,8 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's connections to the others: a pool of idle ones, and a watch over those in use. A paused leader neither responds nor closes
- * anything, so the watch aborts each connection that waits for a server which no longer leads. Thread-safe.
+ * This server's connections to the others: a pool of idle ones, and a watch over those in use. A paused leader neither
+ * responds nor closes anything, so the watch aborts each connection that waits for a server which no longer leads.
+ * Thread-safe.
  */
 final class MemberConnections implements AutoCloseable {
     private static final long SWEEP_EVERY_MS = 100;

@@ -42,7 +42,10 @@ record MemberResponse(int status, Headers headers) {
         return !headers.contains(HeaderValues.CONNECTION_CLOSE);
     }
 
-    /** The body, which fails with an {@link IOException} if it is truncated. It ends exactly where the next response would begin. */
+    /**
+     * The body, which fails with an {@link IOException} if it is truncated. It ends exactly where the next response
+     * would begin.
+     */
     InputStream body(DataReader in) {
         return new Body(in, length());
     }

@@ -14,7 +14,10 @@ import java.util.Set;
 enum RouteKind {
     /** Needs no database and no credential, so every server serves it itself. */
     LOCAL,
-    /** Concerns the whole server if the operator asks, who needs no leader. Other keys can only be verified by the leader. */
+    /**
+     * Concerns the whole server if the operator asks, who needs no leader. Other keys can only be verified by the
+     * leader.
+     */
     OPERATOR,
     /** Runs one statement or transaction. If that commits, the commit is the barrier, so the barrier comes last. */
     STATEMENT,
@@ -54,7 +57,10 @@ enum RouteKind {
         return route.path().substring(route.path().lastIndexOf('/') + 1);
     }
 
-    /** Whether the request could change something, so that it must not be repeated. It may parse the statement, so ask only on failure. */
+    /**
+     * Whether the request could change something, so that it must not be repeated. It may parse the statement, so ask
+     * only on failure.
+     */
     static boolean mayWrite(Exchange exchange) {
         Route route = Objects.requireNonNull(exchange.route());
         if (route.method().equals(Method.GET) || READING_POSTS.contains(name(route))) {

@@ -9,14 +9,20 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The WebSocket that carries one device's connection to the leader. One thread sends and one receives; any thread closes. */
+/**
+ * The WebSocket that carries one device's connection to the leader. One thread sends and one receives; any thread
+ * closes.
+ */
 final class Tunnel implements AutoCloseable {
     private static final int FINAL = 0x80;
     private static final int MASKED = 0x80;
     private static final int LENGTH_IN_2_BYTES = 126;
     private static final int LENGTH_IN_8_BYTES = 127;
 
-    /** Masks protect caches on the way, and TLS leaves none, so the mask is zero and the key of the handshake is constant. */
+    /**
+     * Masks protect caches on the way, and TLS leaves none, so the mask is zero and the key of the handshake is
+     * constant.
+     */
     private static final String HANDSHAKE_KEY = "AAAAAAAAAAAAAAAAAAAAAA==";
 
     private final MemberConnections.Lease lease;

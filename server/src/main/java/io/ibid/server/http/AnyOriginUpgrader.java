@@ -12,7 +12,10 @@ import io.helidon.webserver.websocket.WsConfig;
 import io.helidon.webserver.websocket.WsUpgrader;
 import java.util.Optional;
 
-/** Upgrades to a WebSocket whatever origin the {@link UpgradeGuard} has let pass. The web server's own list of origins knows no wildcard. */
+/**
+ * Upgrades to a WebSocket whatever origin the {@link UpgradeGuard} has let pass. The web server's own list of origins
+ * knows no wildcard.
+ */
 final class AnyOriginUpgrader implements Http1RoutedUpgrader {
     @Override
     public String supportedProtocol() {

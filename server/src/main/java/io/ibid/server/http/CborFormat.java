@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CBOR: the map of {@link JsonFormat} in canonical encoding. Its keys stand in the order of their encoded bytes, so the head holds
- * {@code error} and the tail the rest; lengths are known in the head because it is made after the rows.
+ * CBOR: the map of {@link JsonFormat} in canonical encoding. Its keys stand in the order of their encoded bytes, so the
+ * head holds {@code error} and the tail the rest; lengths are known in the head because it is made after the rows.
  */
 final class CborFormat implements Format {
     private static final int ARRAY = 0x80;

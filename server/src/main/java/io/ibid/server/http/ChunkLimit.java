@@ -12,9 +12,10 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of a chunked body. The web server buffers each chunk whole before anybody can read from it, even in a body that it
- * only skips, so a client without a key could fill the heap. This class peeks at the size of each chunk first, and accepts a large one
- * only if a handler has asked for a large body. The state belongs to the connection's thread.
+ * Bounds the memory of a chunked body. The web server buffers each chunk whole before anybody can read from it, even in
+ * a body that it only skips, so a client without a key could fill the heap. This class peeks at the size of each chunk
+ * first, and accepts a large one only if a handler has asked for a large body. The state belongs to the connection's
+ * thread.
  */
 final class ChunkLimit {
     private static final int SIZE_LINE_BYTES = 64;

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether the client of the running request still is there.
  *
- * <p>While a statement runs nobody reads from its connection, so nobody would learn of its end. A watch reads ahead: a virtual
- * thread waits for the first byte after the request, which does not come before the answer, or for the end. Such a reader cannot be
- * called back, so a connection that was watched must be closed after its answer. A handler has no way to its connection, but a
- * connection listener does, and it is called in the connection's own thread before each request.
+ * <p>While a statement runs nobody reads from its connection, so nobody would learn of its end. A watch reads ahead: a
+ * virtual thread waits for the first byte after the request, which does not come before the answer, or for the end.
+ * Such a reader cannot be called back, so a connection that was watched must be closed after its answer. A handler has
+ * no way to its connection, but a connection listener does, and it is called in the connection's own thread before each
+ * request.
  */
 public final class ClientWatch {
     /** How often a waiting request checks its client, its credential and its deadline. */
@@ -38,7 +39,10 @@ public final class ClientWatch {
         return new ClientWatch(CONNECTIONS.get());
     }
 
-    /** Begins to watch only after a long wait. Otherwise a busy server would make all its clients reconnect, and become busier. */
+    /**
+     * Begins to watch only after a long wait. Otherwise a busy server would make all its clients reconnect, and become
+     * busier.
+     */
     public void beginIfSlow(long waitingSinceNs) {
         if (ServerThreshold.HTTP_CLIENT_WATCH_MS.isReachedBy(
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waitingSinceNs))) {
@@ -62,7 +66,10 @@ public final class ClientWatch {
         });
     }
 
-    /** The bytes that the web server has read from the connection and not consumed. Any thread; the result may be out of date. */
+    /**
+     * The bytes that the web server has read from the connection and not consumed. Any thread; the result may be out of
+     * date.
+     */
     public int bufferedBytes() {
         return connection == null ? 0 : connection.dataReader().available();
     }

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One accepted connection. It is <em>claimed</em> while it counts towards a credential's share, and may be evicted otherwise. Thread-safe. */
+/**
+ * One accepted connection. It is <em>claimed</em> while it counts towards a credential's share, and may be evicted
+ * otherwise. Thread-safe.
+ */
 public final class Connection {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 

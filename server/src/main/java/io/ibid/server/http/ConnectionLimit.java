@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps connections from using up the process's file descriptors. The store needs some, and the web server stops listening for good when
- * it cannot accept a connection. {@link Connections} keeps a port below the limit.
+ * Keeps connections from using up the process's file descriptors. The store needs some, and the web server stops
+ * listening for good when it cannot accept a connection. {@link Connections} keeps a port below the limit.
  */
 final class ConnectionLimit {
     /** The web server's value for no limit. */

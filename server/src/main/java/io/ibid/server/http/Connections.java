@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open connections of one port. At its limit the web server would accept no more, not even the operator's. So shortly before the limit,
- * each new connection evicts one that is not {@linkplain Connection#claim claimed}, and admission control leaves enough of them unclaimed.
+ * The open connections of one port. At its limit the web server would accept no more, not even the operator's. So
+ * shortly before the limit, each new connection evicts one that is not {@linkplain Connection#claim claimed}, and
+ * admission control leaves enough of them unclaimed.
  */
 public final class Connections {
     /** A younger connection may be about to send its request. */
@@ -25,7 +26,10 @@ public final class Connections {
 
     private final int max = max();
 
-    /** By remote address. The web server does not report the end of a connection, so closed ones stay until they are pruned. */
+    /**
+     * By remote address. The web server does not report the end of a connection, so closed ones stay until they are
+     * pruned.
+     */
     private final Map<SocketAddress, Connection> accepted = new ConcurrentHashMap<>();
 
     /** The accepting thread only. */
@@ -96,7 +100,10 @@ public final class Connections {
         }
     }
 
-    /** The options for the web server. Applying them is its only call between accepting a connection and reading from it. */
+    /**
+     * The options for the web server. Applying them is its only call between accepting a connection and reading from
+     * it.
+     */
     SocketOptions watching(SocketOptions options) {
         return new Watching(options, this);
     }

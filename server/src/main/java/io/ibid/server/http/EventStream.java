@@ -14,8 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A response of server-sent events, each one line of JSON. It is the last response of its connection. Confined to the connection's thread.
- * Every method throws {@link CloseConnectionException} when the client has left or has stopped reading.
+ * A response of server-sent events, each one line of JSON. It is the last response of its connection. Confined to the
+ * connection's thread. Every method throws {@link CloseConnectionException} when the client has left or has stopped
+ * reading.
  */
 public final class EventStream {
     private static final byte[] DATA = "data: ".getBytes(StandardCharsets.UTF_8);
@@ -67,7 +68,9 @@ public final class EventStream {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastSentNs);
     }
 
-    /** Sends the last chunk. The web server would send it only after the handler, and by then the connection is closed. */
+    /**
+     * Sends the last chunk. The web server would send it only after the handler, and by then the connection is closed.
+     */
     public void end() {
         transmit(out::close);
         transmit(() -> out.timed(((RoutingResponse) response)::commit));

@@ -6,7 +6,10 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of a JSON object by type. Null counts as absent. An error names the field, and never quotes its value. Immutable. */
+/**
+ * Reads the fields of a JSON object by type. Null counts as absent. An error names the field, and never quotes its
+ * value. Immutable.
+ */
 public final class Fields {
     private final Value.Struct fields;
 

@@ -32,7 +32,9 @@ public sealed interface Format permits JsonFormat, CborFormat {
 
     byte[] encode(Value value);
 
-    /** What stands before the rows of an object that has these members, at least one, and then a list of so many rows. */
+    /**
+     * What stands before the rows of an object that has these members, at least one, and then a list of so many rows.
+     */
     byte[] openList(Value.Struct members, String name, int count);
 
     /** What stands after those rows. */
@@ -62,7 +64,10 @@ public sealed interface Format permits JsonFormat, CborFormat {
         };
     }
 
-    /** The format of the answer: CBOR when {@code Accept} gives it a higher quality than JSON, or the same and names it first. */
+    /**
+     * The format of the answer: CBOR when {@code Accept} gives it a higher quality than JSON, or the same and names it
+     * first.
+     */
     static Format ofAccept(@Nullable String header) {
         String accept = header == null ? "" : header.toLowerCase(Locale.ROOT);
         int cborAt = accept.indexOf(CBOR.mediaType());

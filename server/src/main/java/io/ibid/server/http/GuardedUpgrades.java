@@ -11,7 +11,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a guard about each request for a WebSocket. It also informs the read timeout and the connections, because the web server supports only one listener.
+ * Asks a guard about each request for a WebSocket. It also informs the read timeout and the connections, because the
+ * web server supports only one listener.
  *
  * @param queue null if connections have waited in it before their TLS handshake
  */

@@ -110,7 +110,10 @@ public final class HttpEndpoint implements AutoCloseable {
         }
     }
 
-    /** By default the web server forbids Java deserialization in the whole process, which belongs to the application that embeds Ibid. */
+    /**
+     * By default the web server forbids Java deserialization in the whole process, which belongs to the application
+     * that embeds Ibid.
+     */
     private static void keepSerialFilter() {
         System.getProperties().putIfAbsent("helidon.serialFilter.missing.action", "IGNORE");
         System.getProperties().putIfAbsent("helidon.serialFilter.failure.action", "IGNORE");

@@ -8,7 +8,10 @@ import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** JSON: {@code {"transactionId":…,"commitId":…,"queryType":…,"items":[…],"mutatedDocumentIds":[…],"error":{…},"warnings":[…],…}}. */
+/**
+ * JSON: {@code
+ * {"transactionId":…,"commitId":…,"queryType":…,"items":[…],"mutatedDocumentIds":[…],"error":{…},"warnings":[…],…}}.
+ */
 final class JsonFormat implements Format {
 
     @Override

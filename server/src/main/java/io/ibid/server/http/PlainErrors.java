@@ -9,7 +9,10 @@ import io.helidon.webserver.http.DirectHandlers;
 import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other failure. */
+/**
+ * Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other
+ * failure.
+ */
 final class PlainErrors implements DirectHandler {
 
     private final ReadTimeout readTimeout;

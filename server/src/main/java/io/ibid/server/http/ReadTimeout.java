@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Closes connections on which a request stops half-way; the web server would wait for ever. To look now and then at the threads that
- * wait for their clients costs less than a timer for each request.
+ * Closes connections on which a request stops half-way; the web server would wait for ever. To look now and then at the
+ * threads that wait for their clients costs less than a timer for each request.
  */
 final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseable {
     /** When each thread that waits has waited long enough, by {@link System#nanoTime}. */
@@ -88,7 +88,10 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
         }
     }
 
-    /** The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding that means none. */
+    /**
+     * The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding
+     * that means none.
+     */
     private static void normalize(WritableHeaders<?> headers) {
         headers.first(HeaderNames.UPGRADE)
                 .ifPresent(protocol -> headers.set(HeaderNames.UPGRADE, protocol.toLowerCase(Locale.ROOT)));

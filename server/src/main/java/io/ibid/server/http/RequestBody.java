@@ -38,7 +38,10 @@ public final class RequestBody {
                 : request.headers().contentLength().orElse(0);
     }
 
-    /** Reads a body of a declared length ahead, unless it exceeds the threshold. It can then be read any number of times. */
+    /**
+     * Reads a body of a declared length ahead, unless it exceeds the threshold. It can then be read any number of
+     * times.
+     */
     public static void bufferIfSmall(ServerRequest request, Threshold bytesMax) {
         long length = declaredLength(request);
         if (length >= 0 && !bytesMax.isExceededBy(length)) {
@@ -61,7 +64,10 @@ public final class RequestBody {
         return request.context().get(Buffered.class).map(Buffered::bytes).orElse(null);
     }
 
-    /** The body will not be read. If the connection is closed after the response, it is discarded first, unless the client holds it back. */
+    /**
+     * The body will not be read. If the connection is closed after the response, it is discarded first, unless the
+     * client holds it back.
+     */
     public static void refuse(ServerRequest request) {
         if (!request.headers().contains(HeaderValues.EXPECT_100)) {
             request.context().register(new Unread(open(request)));
@@ -107,7 +113,9 @@ public final class RequestBody {
         T read(InputStream body) throws IOException, InterruptedException;
     }
 
-    /** @throws Refusal 413 above the limit, 400 when the body is truncated, 429 or 503 when there is no memory for it */
+    /**
+     * @throws Refusal 413 above the limit, 400 when the body is truncated, 429 or 503 when there is no memory for it
+     */
     public static byte[] read(ServerRequest request, Limits limits, BodyMemory memory) throws InterruptedException {
         long declared = request.headers().contentLength().orElse(-1);
         Limit limit = limits.bodyBytes();
@@ -115,7 +123,8 @@ public final class RequestBody {
     }
 
     /**
-     * Gives the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after the response.
+     * Gives the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after the
+     * response.
      *
      * @throws Refusal {@code tooLarge} above the limit, 400 when the body is truncated, or the failure of the reader
      */
@@ -172,7 +181,10 @@ public final class RequestBody {
         return Arrays.copyOf(body, size);
     }
 
-    /** Reads and drops the rest of a refused body, after the response: a client that is still sending would lose the response to a reset. */
+    /**
+     * Reads and drops the rest of a refused body, after the response: a client that is still sending would lose the
+     * response to a reset.
+     */
     public static void discardUnread(ServerRequest request, Limits limits) {
         Unread unread = request.context().get(Unread.class).orElse(null);
         if (unread == null) {

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds an answer between the statement that makes it and the client that reads it: in memory while it is short, then in a file that
- * has no name any more. So the memory per request is bounded, the status line can wait until the outcome is known, and the snapshot
- * is let go before the first byte is sent. Written by one thread, then sent by another.
+ * Holds an answer between the statement that makes it and the client that reads it: in memory while it is short, then
+ * in a file that has no name any more. So the memory per request is bounded, the status line can wait until the outcome
+ * is known, and the snapshot is let go before the first byte is sent. Written by one thread, then sent by another.
  */
 public final class Spool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The meters of one database. Those of the store and of sync read counters that the database keeps anyway, once per scrape. No label value
- * comes from a client. Closing removes all meters from the registry. Thread-safe.
+ * The meters of one database. Those of the store and of sync read counters that the database keeps anyway, once per
+ * scrape. No label value comes from a client. Closing removes all meters from the registry. Thread-safe.
  */
 final class DatabaseMeters implements AutoCloseable {
     static final String LABEL = "database";

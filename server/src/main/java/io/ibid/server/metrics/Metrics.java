@@ -30,7 +30,9 @@ public final class Metrics implements Filter, AutoCloseable {
 
     private final Lock scraping = new ReentrantLock();
 
-    /** The JVM's meters load its management classes, so they wait for the first scrape. Guarded by {@link #scraping}. */
+    /**
+     * The JVM's meters load its management classes, so they wait for the first scrape. Guarded by {@link #scraping}.
+     */
     private boolean hasJvmMeters;
 
     public Metrics(Databases databases, AuditLog audit) {
@@ -52,7 +54,10 @@ public final class Metrics implements Filter, AutoCloseable {
         further.bindTo(registry);
     }
 
-    /** Adds the meter of a database's keys, which is removed with the database's other meters. It names no key: only admins may list them. */
+    /**
+     * Adds the meter of a database's keys, which is removed with the database's other meters. It names no key: only
+     * admins may list them.
+     */
     public void addKeys(HostedDatabase database, ApiKeys keys) {
         Gauge.builder("ibid.server.key.expiry.seconds", keys, ApiKeys::secondsToFirstExpiry)
                 .description("Time until the first API key expires; negative until an expired key is revoked.")
@@ -82,7 +87,9 @@ public final class Metrics implements Filter, AutoCloseable {
         }
     }
 
-    /** The operator sees everything. Any other key sees its database, and a key of the main database also the process. */
+    /**
+     * The operator sees everything. Any other key sees its database, and a key of the main database also the process.
+     */
     public void send(Exchange exchange) {
 
         send(exchange, exchange.addressesWholeServer());

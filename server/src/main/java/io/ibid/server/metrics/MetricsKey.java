@@ -10,8 +10,9 @@ import io.ibid.server.routing.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /metrics} to the key of {@code --metrics-key}. The key is an option, and its requests are never forwarded, so each server of a
- * cluster reports on itself, and needs neither a leader nor Kafka for that. On any other route the key is just an unknown one.
+ * Serves {@code /metrics} to the key of {@code --metrics-key}. The key is an option, and its requests are never
+ * forwarded, so each server of a cluster reports on itself, and needs neither a leader nor Kafka for that. On any other
+ * route the key is just an unknown one.
  */
 public final class MetricsKey implements Filter {
     private final ApiKey key;

@@ -55,7 +55,10 @@ public final class Dispatcher implements Handler {
         closeIfAnnounced(request, response);
     }
 
-    /** Only an accepted POST counts: it has had a credential or was a login, and is no probe for whether a database exists. */
+    /**
+     * Only an accepted POST counts: it has had a credential or was a login, and is no probe for whether a database
+     * exists.
+     */
     private static boolean reliesOnOwnHost(Exchange exchange) {
         Route route = exchange.route();
         return route != null

@@ -36,7 +36,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its response, with the route, the database and the principal. Confined to the connection's thread. */
+/**
+ * One request and its response, with the route, the database and the principal. Confined to the connection's thread.
+ */
 public final class Exchange {
     /** The statuses of admission control. */
     private static final Set<Integer> TURNED_AWAY = Set.of(429, 503, 507);
@@ -353,7 +355,10 @@ public final class Exchange {
         writer.sendUncompressed(status, contentType, length, body);
     }
 
-    /** The failure that the client is to be told of: this one, unless the {@linkplain #guardResponse guard} overrules it. */
+    /**
+     * The failure that the client is to be told of: this one, unless the {@linkplain #guardResponse guard} overrules
+     * it.
+     */
     public Failure guarded(Failure cause) {
         try {
             checkResponse(cause.status());

@@ -6,7 +6,8 @@ public interface Filter {
     /**
      * Calls {@code next}, responds itself, or throws a {@link Refusal}.
      *
-     * @param next the later filters and the handler. When it returns, the response has been sent, also that of a failure.
+     * @param next the later filters and the handler. When it returns, the response has been sent, also that of a
+     *     failure.
      */
     void apply(Exchange exchange, Runnable next);
 }

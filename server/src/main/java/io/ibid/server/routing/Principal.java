@@ -26,7 +26,10 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /** Another server of the cluster, when it asks for itself. */
     public static final Principal SERVER = new Principal("server", Role.OPERATOR, Permissions.ALL, () -> true);
 
-    /** False once the credential has expired or was revoked. It is cheap: a long request asks repeatedly, and ends when it is false. */
+    /**
+     * False once the credential has expired or was revoked. It is cheap: a long request asks repeatedly, and ends when
+     * it is false.
+     */
     public boolean isValid() {
         return validity.getAsBoolean();
     }

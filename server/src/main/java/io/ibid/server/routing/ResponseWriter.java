@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the status, headers and body of one response: compressed where that pays, and with a write timeout if it is long. */
+/**
+ * Writes the status, headers and body of one response: compressed where that pays, and with a write timeout if it is
+ * long.
+ */
 final class ResponseWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
 
@@ -47,7 +50,10 @@ final class ResponseWriter {
         send(status, contentType, body.length, out -> out.write(body));
     }
 
-    /** Long rows are cut off when the credential of the reader ends. Short ones may report a commit, and are sent at once anyway. */
+    /**
+     * Long rows are cut off when the credential of the reader ends. Short ones may report a commit, and are sent at
+     * once anyway.
+     */
     void send(Answer answer, Format format, Principal reader) {
         byte[] head = answer.head(format);
         LongAdder tailBytes = new LongAdder();
@@ -107,7 +113,10 @@ final class ResponseWriter {
         }
     }
 
-    /** A long body holds a file while it is sent, so its client must keep reading. A short one is spared the cost of the timers. */
+    /**
+     * A long body holds a file while it is sent, so its client must keep reading. A short one is spared the cost of the
+     * timers.
+     */
     private OutputStream output(long length) {
         return length > HTTP_SPOOL_MEMORY_BYTES.value()
                 ? new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS)

@@ -22,12 +22,18 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
         SERVER
     }
 
-    /** Serves a request in the connection's thread. It reports a failure by throwing a {@link Refusal} or an {@link IbidException}. */
+    /**
+     * Serves a request in the connection's thread. It reports a failure by throwing a {@link Refusal} or an
+     * {@link IbidException}.
+     */
     public interface Handler {
         void handle(Exchange exchange) throws InterruptedException;
     }
 
-    /** Sends a failure in the body that the route's clients expect. The status and the failure's headers are already set. */
+    /**
+     * Sends a failure in the body that the route's clients expect. The status and the failure's headers are already
+     * set.
+     */
     public interface ErrorWriter {
         void send(Exchange exchange, Failure failure);
     }

@@ -11,7 +11,10 @@ public final class RouteTable {
 
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Adds a route, or two if its path contains {@code v4|v5}. Of several routes that match a request, the first one added serves it. */
+    /**
+     * Adds a route, or two if its path contains {@code v4|v5}. Of several routes that match a request, the first one
+     * added serves it.
+     */
     public void add(Route route) {
         boolean isVersioned = route.path().contains(BOTH_VERSIONS);
         for (String version : isVersioned ? List.of("v4", "v5") : List.of("")) {

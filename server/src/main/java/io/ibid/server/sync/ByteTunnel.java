@@ -11,7 +11,10 @@ import java.util.function.Function;
 public final class ByteTunnel extends DelegatingSocket {
     private final Function<Headers, Consumer<MessagePipe>> receiverOf;
 
-    /** @param receiverOf is given the headers of the upgrade, which it may refuse; its result takes the pipe once that is open */
+    /**
+     * @param receiverOf is given the headers of the upgrade, which it may refuse; its result takes the pipe once that
+     *     is open
+     */
     public ByteTunnel(Function<Headers, Consumer<MessagePipe>> receiverOf) {
         this.receiverOf = receiverOf;
     }

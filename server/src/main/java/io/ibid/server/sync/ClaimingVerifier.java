@@ -11,7 +11,10 @@ import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Connection;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but a full port evicts it. */
+/**
+ * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but a
+ * full port evicts it.
+ */
 record ClaimingVerifier(
         HelloVerifier verifier,
         Admission admission,

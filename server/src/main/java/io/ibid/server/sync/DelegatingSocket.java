@@ -4,7 +4,10 @@ import io.helidon.common.buffers.BufferData;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
 
-/** A listener that passes every event on to another one, which it chooses while the connection opens. Confined to the connection's thread. */
+/**
+ * A listener that passes every event on to another one, which it chooses while the connection opens. Confined to the
+ * connection's thread.
+ */
 class DelegatingSocket implements WsListener {
     WsListener socket = new WsListener() {};
 

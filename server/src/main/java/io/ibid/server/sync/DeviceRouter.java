@@ -11,7 +11,8 @@ public interface DeviceRouter {
     DeviceRouter LOCAL = (databaseId, upgrade, client) -> null;
 
     /**
-     * Returns the listener that forwards the WebSocket to the database's leader, or null if the database is hosted here. May block.
+     * Returns the listener that forwards the WebSocket to the database's leader, or null if the database is hosted
+     * here. May block.
      *
      * @throws Refusal if no server can take the device now
      */

@@ -7,8 +7,9 @@ import io.ibid.peer.transport.stream.InflowMeter;
 import java.util.function.IntSupplier;
 
 /**
- * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and devices of releases 0.1.0 and 0.2.0
- * send 32 KiB in one. So each reading also checks whether the web server's buffer has grown since the reading before.
+ * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and devices of
+ * releases 0.1.0 and 0.2.0 send 32 KiB in one. So each reading also checks whether the web server's buffer has grown
+ * since the reading before.
  */
 final class SocketInflow {
     private final InflowMeter frames = new InflowMeter();

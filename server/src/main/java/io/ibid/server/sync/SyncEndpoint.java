@@ -30,7 +30,10 @@ import io.ibid.server.http.Refusal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts the WebSockets at {@code /_ditto} and {@code /<database>/_ditto}, and gives each to its database: the one that its path or host name names, or else the one that its HELLO names. */
+/**
+ * Accepts the WebSockets at {@code /_ditto} and {@code /<database>/_ditto}, and gives each to its database: the one
+ * that its path or host name names, or else the one that its HELLO names.
+ */
 public final class SyncEndpoint {
     private static final String PATH = "/_ditto";
 
@@ -93,7 +96,10 @@ public final class SyncEndpoint {
         /** Null until the first message names the database. */
         private @Nullable String databaseId;
 
-        /** Stands in for the socket until the first message names the database. A device sends its HELLO without waiting for ours. */
+        /**
+         * Stands in for the socket until the first message names the database. A device sends its HELLO without waiting
+         * for ours.
+         */
         private final class AwaitingHello implements WsListener {
             /** An interrupt closes the connection. */
             private final Watchdog timeout = new Watchdog(HANDSHAKE_TIMEOUT_MS, Thread.currentThread()::interrupt);

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WebSocket of a device, a {@link Wire} of frames. The web server reads in a thread of the connection; what the session does not take
- * makes that thread wait, and so, by TCP, the device.
+ * One WebSocket of a device, a {@link Wire} of frames. The web server reads in a thread of the connection; what the
+ * session does not take makes that thread wait, and so, by TCP, the device.
  */
 final class SyncSocket implements WsListener, Wire {
 
@@ -110,7 +110,10 @@ final class SyncSocket implements WsListener, Wire {
         opened.accept(this);
     }
 
-    /** The web server tells of a remote peer who takes leave, not of one whose connection breaks: then its thread just ends. */
+    /**
+     * The web server tells of a remote peer who takes leave, not of one whose connection breaks: then its thread just
+     * ends.
+     */
     private void awaitEnd(Thread reading, @Nullable Connection accepted) {
         try {
             reading.join();
@@ -303,7 +306,9 @@ final class SyncSocket implements WsListener, Wire {
         }
     }
 
-    /** Writes nothing, since the remote peer may be one who does not read: the interrupted thread closes the connection. */
+    /**
+     * Writes nothing, since the remote peer may be one who does not read: the interrupted thread closes the connection.
+     */
     @Override
     public void close() {
         closed = true;

@@ -12,7 +12,9 @@ public enum ForwardingThreshold implements Threshold {
     FORMER_LEADER_SILENCE_MS(Range.limit(500)),
     /** Time for a connection to another server with its TLS handshake, and for the reply to a server's own request. */
     MEMBER_TIMEOUT_MS(Range.limit(5_000)),
-    /** Size up to which a forwarder buffers the body of a request or a response, so that it can turn to another leader. */
+    /**
+     * Size up to which a forwarder buffers the body of a request or a response, so that it can turn to another leader.
+     */
     FORWARDED_BUFFER_BYTES(Range.limit(64 << 10)),
     /** Idle connections that a server keeps to each other server. */
     IDLE_MEMBER_CONNECTIONS(Range.limit(256)),

@@ -6,9 +6,15 @@ import io.ibid.core.threshold.Threshold;
 public enum ListenerThreshold implements Threshold {
     /** Time for a client's whole TLS handshake. */
     HTTPS_HANDSHAKE_MS(Range.limit(10_000)),
-    /** Time for which a connection waits to start its TLS handshake, or its WebSocket on a plain port, while the server is busy. Devices give up after 10 s. */
+    /**
+     * Time for which a connection waits to start its TLS handshake, or its WebSocket on a plain port, while the server
+     * is busy. Devices give up after 10 s.
+     */
     HTTPS_HANDSHAKE_QUEUE_MS(Range.limit(9_000)),
-    /** Tasks in a database's loop beyond which handshakes are held back, so that the sessions that have started can finish. */
+    /**
+     * Tasks in a database's loop beyond which handshakes are held back, so that the sessions that have started can
+     * finish.
+     */
     HTTPS_BACKLOG_TASKS(Range.tunable(128, 0, 1)),
     /** Age at which a certificate from the server's own CA is replaced. It is valid for three times as long. */
     HTTPS_CERTIFICATE_RENEWAL_MS(Range.limit(30 * 24 * 3_600_000L)),

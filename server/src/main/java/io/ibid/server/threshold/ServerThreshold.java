@@ -23,7 +23,9 @@ public enum ServerThreshold implements Threshold {
     /** Warnings that a response lists. */
     HTTP_LISTED_WARNINGS(Range.limit(10)),
 
-    /** Time without progress after which a connection is closed; proxies and clients give up idle ones after 30 to 60 s. */
+    /**
+     * Time without progress after which a connection is closed; proxies and clients give up idle ones after 30 to 60 s.
+     */
     HTTP_READ_TIMEOUT_MS(Range.limit(75_000)),
     /** Time for which one write to an event stream or of a long response may block; then the connection is closed. */
     HTTP_WRITE_TIMEOUT_MS(Range.limit(75_000)),
@@ -34,7 +36,10 @@ public enum ServerThreshold implements Threshold {
     /** Time after which the connection of a running statement is watched for the client's departure. */
     HTTP_CLIENT_WATCH_MS(Range.tunable(1_000, 1, 10)),
 
-    /** Running statements of a lone credential: enough to keep the write lock busy, and for short statements to run beside scans. */
+    /**
+     * Running statements of a lone credential: enough to keep the write lock busy, and for short statements to run
+     * beside scans.
+     */
     HTTP_RUNNING_STATEMENTS(Range.limit(32)),
     /** Statements of a lone credential that wait to run, or for their write to become durable. */
     HTTP_QUEUED_STATEMENTS(Range.limit(1_024)),
@@ -46,7 +51,10 @@ public enum ServerThreshold implements Threshold {
     /** The same while several credentials are active. */
     CONTENDED_TIME_SLICE_MS(Range.tunable(2, 0, 1)),
 
-    /** Time for which a restricted credential may hold the write lock while other writes wait, unless the operator sets another. */
+    /**
+     * Time for which a restricted credential may hold the write lock while other writes wait, unless the operator sets
+     * another.
+     */
     RESTRICTED_WRITE_LOCK_MS(Range.limit(1_000)),
 
     /** Time between two measurements of a database that has a disk quota. */
@@ -78,9 +86,14 @@ public enum ServerThreshold implements Threshold {
     /** Open live queries of a lone credential. */
     HTTP_OBSERVE_STREAMS(Range.limit(1_024)),
 
-    /** Size of a request to {@code store/observe}, whose statement and arguments stay in memory while the stream is open. */
+    /**
+     * Size of a request to {@code store/observe}, whose statement and arguments stay in memory while the stream is
+     * open.
+     */
     HTTP_OBSERVE_BODY_BYTES(Range.limit(64 << 10)),
-    /** Time without an event after which a stream sends a heartbeat; proxies close idle connections after 30 to 60 s. */
+    /**
+     * Time without an event after which a stream sends a heartbeat; proxies close idle connections after 30 to 60 s.
+     */
     HTTP_OBSERVE_HEARTBEAT_MS(Range.limit(15_000)),
     /** Length that an API key must have. */
     API_KEY_MIN_CHARS(Range.limit(16)),

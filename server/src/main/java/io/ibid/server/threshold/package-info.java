@@ -1,4 +1,6 @@
-/** The {@link io.ibid.core.threshold.Threshold thresholds} of the server. Every package of the module may import them. */
+/**
+ * The {@link io.ibid.core.threshold.Threshold thresholds} of the server. Every package of the module may import them.
+ */
 @NullMarked
 package io.ibid.server.threshold;
 

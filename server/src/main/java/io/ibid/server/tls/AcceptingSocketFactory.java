@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Layers TLS over accepted connections. The web server calls it in the connection's own thread and then runs the handshake, for which it
- * has no time limit itself. A client that speaks plain HTTP is told so in plain HTTP.
+ * Layers TLS over accepted connections. The web server calls it in the connection's own thread and then runs the
+ * handshake, for which it has no time limit itself. A client that speaks plain HTTP is told so in plain HTTP.
  */
 final class AcceptingSocketFactory extends SSLSocketFactory {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptingSocketFactory.class);
@@ -41,7 +41,10 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
         this.certificates = certificates;
     }
 
-    /** Closing the result always closes the connection: otherwise TLS 1.2 would wait for the client's {@code close_notify}. */
+    /**
+     * Closing the result always closes the connection: otherwise TLS 1.2 would wait for the client's
+     * {@code close_notify}.
+     */
     @Override
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
         awaitFirstByte(plain);

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A certificate chain and its key in PEM files, reloaded when they change.
  *
- * <p>Both files are read and compared before each handshake. That costs far less than the handshake, and notices every way of replacing
- * a file: rewriting it, renaming over it, and swapping a symbolic link to it or to its folder.
+ * <p>Both files are read and compared before each handshake. That costs far less than the handshake, and notices every
+ * way of replacing a file: rewriting it, renaming over it, and swapping a symbolic link to it or to its folder.
  */
 public final class CertificateFiles implements CertificateSource {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
@@ -147,7 +147,10 @@ public final class CertificateFiles implements CertificateSource {
         }
     }
 
-    /** The first private key of the text, in PKCS#8, PKCS#1 or SEC1. Certificates and EC parameters before it are skipped. */
+    /**
+     * The first private key of the text, in PKCS#8, PKCS#1 or SEC1. Certificates and EC parameters before it are
+     * skipped.
+     */
     private static PrivateKey key(String pem) throws GeneralSecurityException {
         try (PEMParser parser = new PEMParser(new StringReader(pem))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {

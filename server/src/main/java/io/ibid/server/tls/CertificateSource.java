@@ -1,6 +1,9 @@
 package io.ibid.server.tls;
 
-/** Supplies the listener's certificate. It is asked before each handshake, so reloading and renewal need no thread. Thread-safe. */
+/**
+ * Supplies the listener's certificate. It is asked before each handshake, so reloading and renewal need no thread.
+ * Thread-safe.
+ */
 public interface CertificateSource {
     /** The certificate for a handshake that begins now. If a newer one cannot be had, this is the last good one. */
     ServerCertificate current();

@@ -27,8 +27,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Mutual TLS between the servers of a cluster. Each derives the same P-256 key from a secret, signs a certificate with it, and trusts only
- * that key. So no certificate is distributed, none expires, and host names do not matter.
+ * Mutual TLS between the servers of a cluster. Each derives the same P-256 key from a secret, signs a certificate with
+ * it, and trusts only that key. So no certificate is distributed, none expires, and host names do not matter.
  */
 public final class ClusterTls implements CertificateSource {
     private static final X500Name NAME = new X500Name("CN=Ibid cluster");

@@ -16,12 +16,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts handshakes no faster than the processors finish them: those of TLS, or on a plain port those of WebSockets.
  *
- * <p>Virtual threads are not preempted. If thousands of devices connect at once, their public-key operations stand in the scheduler's queue
- * ahead of every open connection, until keepalives and the handshakes themselves time out. So new connections wait here, and only one at a
- * time passes through the scheduler's queue. It also waits while the databases are behind with the sessions that have started.
- * A connection holds nothing during its handshake, so a slow client delays no other.
+ * <p>Virtual threads are not preempted. If thousands of devices connect at once, their public-key operations stand in
+ * the scheduler's queue ahead of every open connection, until keepalives and the handshakes themselves time out. So new
+ * connections wait here, and only one at a time passes through the scheduler's queue. It also waits while the databases
+ * are behind with the sessions that have started. A connection holds nothing during its handshake, so a slow client
+ * delays no other.
  *
- * <p>The newest connection goes first. Under overload the oldest client is about to give up, and its handshake would be wasted. Thread-safe.
+ * <p>The newest connection goes first. Under overload the oldest client is about to give up, and its handshake would be
+ * wasted. Thread-safe.
  */
 public final class HandshakeQueue {
     /** Why {@link #awaitTurn} has returned false. */

@@ -13,7 +13,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A certificate from the server's own CA. It lives in memory only, and is replaced after a third of its lifetime, and when the CA is rotated. */
+/**
+ * A certificate from the server's own CA. It lives in memory only, and is replaced after a third of its lifetime, and
+ * when the CA is rotated.
+ */
 public final class IssuedCertificate implements CertificateSource {
     /** A certificate is valid from before it is issued, for clients whose clocks are behind. */
     private static final Duration BACKDATING = Duration.ofDays(2);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities of the main database, as the listener sees them. It reads the stored entry at each use, so it follows a rotation also on a
- * server that does not lead that database. Thread-safe.
+ * The authorities of the main database, as the listener sees them. It reads the stored entry at each use, so it follows
+ * a rotation also on a server that does not lead that database. Thread-safe.
  */
 public final class ListenerAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerAuthority.class);
@@ -77,7 +77,10 @@ public final class ListenerAuthority {
         }
     }
 
-    /** Calls the listener with the certificate of the current CA: now, and whenever a use finds that it may have changed. */
+    /**
+     * Calls the listener with the certificate of the current CA: now, and whenever a use finds that it may have
+     * changed.
+     */
     public synchronized void follow(Consumer<X509Certificate> next) {
         next.accept(current().current().certificate());
         listener = next;

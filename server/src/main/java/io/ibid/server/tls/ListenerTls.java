@@ -14,8 +14,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Gives the web server an {@link SSLContext} whose sockets come from an {@link AcceptingSocketFactory}, and whose certificate follows a
- * {@link CertificateSource}. The web server must use blocking sockets, not NIO.
+ * Gives the web server an {@link SSLContext} whose sockets come from an {@link AcceptingSocketFactory}, and whose
+ * certificate follows a {@link CertificateSource}. The web server must use blocking sockets, not NIO.
  */
 public final class ListenerTls extends SSLContextSpi {
     private final CertificateSource certificates;

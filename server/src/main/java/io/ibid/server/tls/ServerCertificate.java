@@ -15,8 +15,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * A certificate chain with its private key, ready for handshakes. Each has its own session cache, so a client cannot resume a session of
- * a certificate that was replaced.
+ * A certificate chain with its private key, ready for handshakes. Each has its own session cache, so a client cannot
+ * resume a session of a certificate that was replaced.
  */
 public final class ServerCertificate {
     private final X509Certificate leaf;

@@ -33,7 +33,8 @@ public sealed interface TlsChoice {
     /**
      * Loads or issues the certificate of a listener on this host; null for plain HTTP.
      *
-     * @throws IbidException {@code validation/invalid} for unusable files, {@code transport/identity-required} from {@link LoopbackOnly}
+     * @throws IbidException {@code validation/invalid} for unusable files, {@code transport/identity-required} from
+     *     {@link LoopbackOnly}
      */
     default @Nullable CertificateSource certificates(
             String host, Supplier<Authorities> authorities, InstantSource clock) {
@@ -49,7 +50,9 @@ public sealed interface TlsChoice {
         };
     }
 
-    /** Whether other machines can reach a listener on this host. False for an unknown host, which the listener reports. */
+    /**
+     * Whether other machines can reach a listener on this host. False for an unknown host, which the listener reports.
+     */
     static boolean isExposed(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();

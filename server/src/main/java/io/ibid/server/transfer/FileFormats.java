@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads and writes files of documents. The module transfer provides it through {@link java.util.ServiceLoader}, so the routes behave like
- * {@code ibid import} and {@code ibid export}, and an application that embeds the server does not carry the formats.
+ * Reads and writes files of documents. The module transfer provides it through {@link java.util.ServiceLoader}, so the
+ * routes behave like {@code ibid import} and {@code ibid export}, and an application that embeds the server does not
+ * carry the formats.
  *
- * <p>The options are the request's query parameters. Both methods throw an {@link io.ibid.core.error.IbidException} that says what is wrong.
+ * <p>The options are the request's query parameters. Both methods throw an {@link io.ibid.core.error.IbidException}
+ * that says what is wrong.
  */
 public interface FileFormats {
     /** Returns the lines that tell what was done. */

@@ -36,8 +36,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /api/v5/import} and {@code GET /api/v5/export}. The file is buffered on disk, so a slow client costs no memory and holds no
- * snapshot. The work runs on a thread of its own, while the connection's thread reports its progress and watches the client.
+ * {@code POST /api/v5/import} and {@code GET /api/v5/export}. The file is buffered on disk, so a slow client costs no
+ * memory and holds no snapshot. The work runs on a thread of its own, while the connection's thread reports its
+ * progress and watches the client.
  */
 public final class TransferHandler {
     private static final long REPORT_EVERY_MS = 100;
@@ -198,7 +199,9 @@ public final class TransferHandler {
         return exchange.principal().isValid() ? null : exchange.principal().invalidated();
     }
 
-    /** The failure of a cancelled import says how many documents it has left behind, so it is kept beside the reason. */
+    /**
+     * The failure of a cancelled import says how many documents it has left behind, so it is kept beside the reason.
+     */
     private static Refusal explain(Failure failure, @Nullable Failure reasonToCancel) {
         return reasonToCancel == null
                 ? failure.refusal()

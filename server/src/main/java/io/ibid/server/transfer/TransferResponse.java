@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** The response to an import or export: one ordinary response at the end, or server-sent events if the client accepts them. */
+/**
+ * The response to an import or export: one ordinary response at the end, or server-sent events if the client accepts
+ * them.
+ */
 sealed interface TransferResponse {
     /** Does the work and sends its result. */
     interface Work {

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.zip.GZIPOutputStream;
 
-/** The process of {@link SmallHeapBodiesTest}: a server in a heap of 128 MiB, and its clients. Bodies are compressed, so the clients need none of it. */
+/**
+ * The process of {@link SmallHeapBodiesTest}: a server in a heap of 128 MiB, and its clients. Bodies are compressed, so
+ * the clients need none of it.
+ */
 final class SmallHeapBodies {
     private static final String EXECUTE = "/api/v5/store/execute";
     private static final String SELECT = "SELECT 1 FROM system:dual";

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bodies of many small values, on a server that an {@code OutOfMemoryError} ends. {@link SmallHeapBodies} has the assertions. */
+/**
+ * Bodies of many small values, on a server that an {@code OutOfMemoryError} ends. {@link SmallHeapBodies} has the
+ * assertions.
+ */
 class SmallHeapBodiesTest {
     @TempDir
     Path directory;

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The routes {@code find}, {@code findbyid}, {@code count} and {@code write}. JSON is written with apostrophes, and each test has its collection. */
+/**
+ * The routes {@code find}, {@code findbyid}, {@code count} and {@code write}. JSON is written with apostrophes, and
+ * each test has its collection.
+ */
 class LegacyRoutesTest {
     private static final String TOKEN = "'id':'" + "A".repeat(46) + "','len':3";
 

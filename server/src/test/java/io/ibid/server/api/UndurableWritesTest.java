@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A write that only waits for its fsync counts as a waiting statement, so that one fsync can carry more writes than may run at once. */
+/**
+ * A write that only waits for its fsync counts as a waiting statement, so that one fsync can carry more writes than may
+ * run at once.
+ */
 @Tag("slow")
 class UndurableWritesTest {
     private final List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();

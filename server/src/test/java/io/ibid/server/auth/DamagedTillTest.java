@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A till with a login salvages itself through the SDK. It has sorted files, whose older tables stay until there are four. */
+/**
+ * A till with a login salvages itself through the SDK. It has sorted files, whose older tables stay until there are
+ * four.
+ */
 @Tag("slow")
 final class DamagedTillTest {
     private static final String ORDERS = "SELECT _id, state FROM orders ORDER BY _id";

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The operator gives databases their own providers. The server has the webhook {@code shops}, which accepts everybody, and a token. */
+/**
+ * The operator gives databases their own providers. The server has the webhook {@code shops}, which accepts everybody,
+ * and a token.
+ */
 @Tag("slow")
 final class DatabaseProvidersTest {
     private static final String PATH = "/api/v5/auth/providers";

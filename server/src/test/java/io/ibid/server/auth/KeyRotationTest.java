@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotations on real sockets. An app logs in only when a test says so, and loses its server when that restarts on another port. */
+/**
+ * Rotations on real sockets. An app logs in only when a test says so, and loses its server when that restarts on
+ * another port.
+ */
 @Tag("slow")
 final class KeyRotationTest {
     private static final String AUTHORITY = "/api/v5/auth/authority";

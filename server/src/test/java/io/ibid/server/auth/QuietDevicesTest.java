@@ -108,7 +108,10 @@ final class QuietDevicesTest {
                 .toList();
     }
 
-    /** Waits until the devices have logged in so many more times each, and returns the findings that there were meanwhile. */
+    /**
+     * Waits until the devices have logged in so many more times each, and returns the findings that there were
+     * meanwhile.
+     */
     private List<String> findingsDuringRenewals(List<OpenDatabase> peers, int renewals) throws InterruptedException {
         List<String> seen = new ArrayList<>();
         int logins = provider.requests.size() + renewals * devices.size();

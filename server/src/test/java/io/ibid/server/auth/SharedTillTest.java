@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A till's undelivered work, through the public SDK and with a real server. Its users may read the menu, and write one shop's orders. */
+/**
+ * A till's undelivered work, through the public SDK and with a real server. Its users may read the menu, and write one
+ * shop's orders.
+ */
 @Tag("slow")
 final class SharedTillTest {
     @TempDir

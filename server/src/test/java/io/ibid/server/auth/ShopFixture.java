@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes the folders of a till and its server for {@link StoredShopTest}. The till holds a login of 68 years, a refused UPDATE, a refused
- * DELETE, a retained copy, two photos that the server lacks, and the first part of a progressive backfill. To add the fixture of a release,
- * run this class with that release's test class path:
+ * Writes the folders of a till and its server for {@link StoredShopTest}. The till holds a login of 68 years, a refused
+ * UPDATE, a refused DELETE, a retained copy, two photos that the server lacks, and the first part of a progressive
+ * backfill. To add the fixture of a release, run this class with that release's test class path:
  *
  * <pre>
  * java io.ibid.server.auth.ShopFixture DIR

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A till that a release has left with unfinished work, which later versions must finish. {@link ShopFixture} has made the folders. An
- * unpacked folder is a copy, so the store treats it as restored from a backup.
+ * A till that a release has left with unfinished work, which later versions must finish. {@link ShopFixture} has made
+ * the folders. An unpacked folder is a copy, so the store treats it as restored from a backup.
  */
 @Tag("slow")
 @ParameterizedClass

@@ -43,7 +43,9 @@ class WebhookSinkTest {
         webhook.close();
     }
 
-    /** Serves one request for each connection, and closes it at the worst moment: when the client has begun to reuse it. */
+    /**
+     * Serves one request for each connection, and closes it at the worst moment: when the client has begun to reuse it.
+     */
     private void serve() {
         while (!webhook.isClosed()) {
             try (Socket connection = webhook.accept()) {

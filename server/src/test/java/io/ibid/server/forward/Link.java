@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** A TCP proxy in front of one server's internal port. It can hold bytes back, as a paused process does, and break its connections. */
+/**
+ * A TCP proxy in front of one server's internal port. It can hold bytes back, as a paused process does, and break its
+ * connections.
+ */
 final class Link implements AutoCloseable {
     private final ServerSocket port = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();

@@ -98,7 +98,10 @@ public class GzipTest {
                 .endsWith("}");
     }
 
-    /** A connection is closed after its response when the client asks for that, as nginx does, and after a slow statement. */
+    /**
+     * A connection is closed after its response when the client asks for that, as nginx does, and after a slow
+     * statement.
+     */
     @Test
     void a_compressed_response_is_complete_when_its_connection_closes() throws IOException {
         byte[] noise = new byte[20_000]; // a body that compresses to a single buffer would not be chunked

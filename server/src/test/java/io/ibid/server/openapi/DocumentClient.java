@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** A client that knows only a server's OpenAPI document. It builds requests from the examples, and checks each response against the document. */
+/**
+ * A client that knows only a server's OpenAPI document. It builds requests from the examples, and checks each response
+ * against the document.
+ */
 final class DocumentClient implements AutoCloseable {
     static final String JSON = "application/json";
     static final String CBOR = "application/cbor";
@@ -104,8 +107,8 @@ final class DocumentClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request, and asserts that the response has this status, that the operation lists the status, and that the headers and the body
-     * are as described there.
+     * Sends a request, and asserts that the response has this status, that the operation lists the status, and that the
+     * headers and the body are as described there.
      *
      * @return the body; the first event of a stream; a string if it is no JSON or CBOR
      */

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generates a Java client from a server's {@code /openapi.json} with OpenAPI Generator, and runs {@code UseClient.java} with it. */
+/**
+ * Generates a Java client from a server's {@code /openapi.json} with OpenAPI Generator, and runs {@code UseClient.java}
+ * with it.
+ */
 @Tag("long")
 final class GeneratedClientTest {
     @TempDir

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each file of a device in turn is damaged. Every time the device opens, ends equal to its server, and lists whatever it has lost. */
+/**
+ * Each file of a device in turn is damaged. Every time the device opens, ends equal to its server, and lists whatever
+ * it has lost.
+ */
 @Tag("slow")
 class FileSweepTest {
     private enum Harm {

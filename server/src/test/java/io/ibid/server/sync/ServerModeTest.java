@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that connects to a server, as the guides write one: expiration handler, subscription, observer, statements, presence. */
+/**
+ * An application that connects to a server, as the guides write one: expiration handler, subscription, observer,
+ * statements, presence.
+ */
 @Tag("slow")
 class ServerModeTest {
     private static final String TOKEN = "open sesame";

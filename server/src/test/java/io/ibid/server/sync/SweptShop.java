@@ -30,7 +30,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The folders of a server and of its till, which has synced and then taken orders and photos offline. Each trial starts from copies of them. */
+/**
+ * The folders of a server and of its till, which has synced and then taken orders and photos offline. Each trial starts
+ * from copies of them.
+ */
 final class SweptShop {
     enum Store {
         ROCKSDB,
@@ -213,7 +216,10 @@ final class SweptShop {
         });
     }
 
-    /** Opens the till, and checks that it writes, ends equal to its server, and lists what it has lost. Returns whether it has lost work. */
+    /**
+     * Opens the till, and checks that it writes, ends equal to its server, and lists what it has lost. Returns whether
+     * it has lost work.
+     */
     boolean verify() {
         try (RealServer server = serve();
                 Ditto ditto = open()) {

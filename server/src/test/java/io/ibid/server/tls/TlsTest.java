@@ -48,7 +48,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The listener's certificates and handshakes. {@code HttpsTest} of the command line tries them with curl and openssl. */
+/**
+ * The listener's certificates and handshakes. {@code HttpsTest} of the command line tries them with curl and openssl.
+ */
 public class TlsTest {
     private static CertificateAuthority authority(Path folder) throws IOException {
         Files.createDirectories(folder.resolve("ditto_auth"));

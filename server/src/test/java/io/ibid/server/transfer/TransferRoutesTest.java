@@ -32,9 +32,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life cycle of imports and exports over HTTP. The real formats are tested with the command line, which provides them. */
+/**
+ * The life cycle of imports and exports over HTTP. The real formats are tested with the command line, which provides
+ * them.
+ */
 public final class TransferRoutesTest {
-    /** The only format of this module's tests. A transfer with the option {@code endless} runs until it is cancelled. */
+    /**
+     * The only format of this module's tests. A transfer with the option {@code endless} runs until it is cancelled.
+     */
     public static final class OneIdPerLine implements FileFormats {
         @Override
         public List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer) {

@@ -23,8 +23,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every {@link Storage} must do, as sentences that can be run. Each module that implements a storage runs the same list as dynamic
- * tests; a difference between the storage of the simulation and the one of production would make the simulation worthless.
+ * What every {@link Storage} must do, as sentences that can be run. Each module that implements a storage runs the same
+ * list as dynamic tests; a difference between the storage of the simulation and the one of production would make the
+ * simulation worthless.
  *
  * <p>A check throws {@link AssertionError}. It needs no test library, so that it can live beside the simulation.
  */

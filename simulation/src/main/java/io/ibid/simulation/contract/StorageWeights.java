@@ -8,7 +8,10 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 
-/** What {@link StorageContract} asks of the weights of ranges: they need not be exact, but ten times as much must look like more. */
+/**
+ * What {@link StorageContract} asks of the weights of ranges: they need not be exact, but ten times as much must look
+ * like more.
+ */
 final class StorageWeights {
     private static final int ENTRIES = 10_000;
 

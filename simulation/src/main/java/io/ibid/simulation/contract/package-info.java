@@ -1,4 +1,7 @@
-/** What every {@link io.ibid.core.storage.Storage} must do. Each module that implements one runs these checks against it. */
+/**
+ * What every {@link io.ibid.core.storage.Storage} must do. Each module that implements one runs these checks against
+ * it.
+ */
 @NullMarked
 package io.ibid.simulation.contract;
 

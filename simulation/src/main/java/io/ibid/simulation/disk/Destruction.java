@@ -32,8 +32,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What flipped bits have destroyed in a store of sorted files. It is found without the salvage: an entry is destroyed if a plain store on the
- * damaged files does not return it as it was written. A journal counts up to its first damaged block. One thread.
+ * What flipped bits have destroyed in a store of sorted files. It is found without the salvage: an entry is destroyed
+ * if a plain store on the damaged files does not return it as it was written. A journal counts up to its first damaged
+ * block. One thread.
  */
 public final class Destruction {
     private static final int USERS_MAX = 4;

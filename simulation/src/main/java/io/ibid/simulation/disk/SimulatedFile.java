@@ -15,7 +15,9 @@ final class SimulatedFile {
 
     private static final byte[] ZEROS = new byte[SECTOR_BYTES];
 
-    /** Each sector's contents since the last fsync, oldest first. The last is in the cache, and any may be on the disk. */
+    /**
+     * Each sector's contents since the last fsync, oldest first. The last is in the cache, and any may be on the disk.
+     */
     private final List<byte[][]> sectors = new ArrayList<>();
 
     private final BitSet dirty = new BitSet();
@@ -90,7 +92,9 @@ final class SimulatedFile {
         durableLength = length;
     }
 
-    /** As on Linux, the sectors count as clean after a failed fsync. Only another write is sure to get them to the disk. */
+    /**
+     * As on Linux, the sectors count as clean after a failed fsync. Only another write is sure to get them to the disk.
+     */
     void failForce() {
         dirty.clear();
     }

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A folder in memory that can lose power, fill up, fail and be damaged. It also enforces what a browser demands: a file is not opened twice, nor deleted
- * while it is open. Thread-safe.
+ * A folder in memory that can lose power, fill up, fail and be damaged. It also enforces what a browser demands: a file
+ * is not opened twice, nor deleted while it is open. Thread-safe.
  */
 public final class SimulatedFolder implements Folder {
     public static final int SECTOR_BYTES = SimulatedFile.SECTOR_BYTES;
@@ -73,7 +73,10 @@ public final class SimulatedFolder implements Folder {
         return afterPowerCut(random, false);
     }
 
-    /** Likewise on a disk that does not write a sector atomically: half of the time, a sector of each file that was being written is torn. */
+    /**
+     * Likewise on a disk that does not write a sector atomically: half of the time, a sector of each file that was
+     * being written is torn.
+     */
     public synchronized SimulatedFolder afterTearingPowerCut(Random random) {
         return afterPowerCut(random, random.nextBoolean());
     }

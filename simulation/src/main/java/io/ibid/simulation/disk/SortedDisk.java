@@ -18,8 +18,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of sorted files under a simulated peer, beside a model in memory. The peer reads what the files hold, and each crash is
- * checked against the model. The model alone decides how much a crash keeps, so a run has the same trace with and without files.
+ * The store of sorted files under a simulated peer, beside a model in memory. The peer reads what the files hold, and
+ * each crash is checked against the model. The model alone decides how much a crash keeps, so a run has the same trace
+ * with and without files.
  */
 public final class SortedDisk {
     private final Random random;

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads and writes to every server that believes it leads, and checks the answers. Each write inserts a document of its own and increments
- * one counter, so the final state shows which writes took effect, and how often.
+ * Sends reads and writes to every server that believes it leads, and checks the answers. Each write inserts a document
+ * of its own and increments one counter, so the final state shows which writes took effect, and how often.
  */
 public final class Clients {
     private static final String WRITES = "writes";

@@ -102,7 +102,9 @@ public final class FailoverFaults {
         return servers.get(random.nextInt(servers.size()));
     }
 
-    /** Starts the servers that are down, and returns the one that is to lead. Pauses and outages run out by themselves. */
+    /**
+     * Starts the servers that are down, and returns the one that is to lead. Pauses and outages run out by themselves.
+     */
     public SimulatedServer end() {
         run.log().setFaultRate(0);
         servers.forEach(SimulatedServer::start);

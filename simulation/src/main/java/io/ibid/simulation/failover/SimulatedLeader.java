@@ -45,7 +45,10 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
     private final Term term;
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable Database database;
-    /** Jobs that have begun and not reported back. Closing waits for them, as it waits for the threads of a real database. */
+    /**
+     * Jobs that have begun and not reported back. Closing waits for them, as it waits for the threads of a real
+     * database.
+     */
     private int runningJobs;
 
     private boolean isClosed;
@@ -168,7 +171,10 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         });
     }
 
-    /** The job is always the storage's {@code sync}. It runs as a waiter, so that the fsyncs of two leaders may end in any order. */
+    /**
+     * The job is always the storage's {@code sync}. It runs as a waiter, so that the fsyncs of two leaders may end in
+     * any order.
+     */
     private Offload fsyncs() {
         return (sync, done) -> soon(() -> {
             long ticket = term.flush();

@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition with the checkpoint behind which it is trimmed. All readers see the same records, and nothing else is promised: an append may be
- * lost, duplicated, or overtaken by records that were sent many seconds later.
+ * A partition with the checkpoint behind which it is trimmed. All readers see the same records, and nothing else is
+ * promised: an append may be lost, duplicated, or overtaken by records that were sent many seconds later.
  */
 public final class SimulatedLog {
     private static final long LATENCY_US = 2_000;
@@ -59,7 +59,8 @@ public final class SimulatedLog {
 
     /**
      * @param isSenderUp half of the records that are in flight die with their sender
-     * @param onSettled runs when the sender learns that the record has arrived or failed; one that has failed may still arrive
+     * @param onSettled runs when the sender learns that the record has arrived or failed; one that has failed may still
+     *     arrive
      */
     void append(byte[] record, BooleanSupplier isSenderUp, Runnable onSettled) {
         Runnable arrive = () -> {

@@ -82,7 +82,10 @@ public final class Faults {
         });
     }
 
-    /** The first write of a process begins with an fsync of its own, and the oracle cannot foresee that this rejects the write. */
+    /**
+     * The first write of a process begins with an fsync of its own, and the oracle cannot foresee that this rejects the
+     * write.
+     */
     private static boolean hasWritten(SimulatedPeer.Process process) {
         try (Published state = process.database().published()) {
             return state.image().version() > 0;

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 
 /**
- * The faults of peers that run on a {@link FileDisk}. They strike the store's files and the attachment files alike. As in a storm, each seed
- * leaves some kinds out. One thread.
+ * The faults of peers that run on a {@link FileDisk}. They strike the store's files and the attachment files alike. As
+ * in a storm, each seed leaves some kinds out. One thread.
  */
 public final class FileFaults {
     private static final long TROUBLE_US_MAX = 3_000_000;

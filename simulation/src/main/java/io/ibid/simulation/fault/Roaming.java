@@ -9,7 +9,10 @@ import io.ibid.simulation.network.Air;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Gives devices radios. They then walk in and out of range, switch their adapters off and on, and join and leave a LAN. One thread. */
+/**
+ * Gives devices radios. They then walk in and out of range, switch their adapters off and on, and join and leave a LAN.
+ * One thread.
+ */
 public final class Roaming {
     private static final double RANGE_METRES = Air.Physics.BLUETOOTH_LE.rangeMetres();
     private static final String LAN = "lan";
@@ -82,7 +85,10 @@ public final class Roaming {
         }
     }
 
-    /** An interrupted transfer waits a day for its sender. So a device that holds one now meets all others, and must then free it. */
+    /**
+     * An interrupted transfer waits a day for its sender. So a device that holds one now meets all others, and must
+     * then free it.
+     */
     public void reunite() {
         for (SimulatedPeer device : devices) {
             SimulatedPeer.Process process = device.process();

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Faults that wait for the worst moment.
  *
- * <p>A session is idle nearly all the time, so a fault at a random moment hardly ever meets a greeting, a comparison or the end of a
- * backfill, and two faults in a row meet two of them once in thousands of runs. A storm listens, and strikes the two ends of a link while
- * a message is in flight or being dealt with. Each seed picks some kinds of messages and some kinds of blows and leaves out the others, since
- * one blow often fixes what another has done (Groce et al., "Swarm Testing", 2012). One thread.
+ * <p>A session is idle nearly all the time, so a fault at a random moment hardly ever meets a greeting, a comparison or
+ * the end of a backfill, and two faults in a row meet two of them once in thousands of runs. A storm listens, and
+ * strikes the two ends of a link while a message is in flight or being dealt with. Each seed picks some kinds of
+ * messages and some kinds of blows and leaves out the others, since one blow often fixes what another has done (Groce
+ * et al., "Swarm Testing", 2012). One thread.
  */
 public final class Storm {
     private static final long SHOP_LINK_US_MAX = 10_000_000;

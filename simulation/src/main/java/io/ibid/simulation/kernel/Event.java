@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the oracle knows of one event: its dot, what it removed and wrote in the words of its statements, and which events its
- * author had seen. Never what became of its cells.
+ * What the oracle knows of one event: its dot, what it removed and wrote in the words of its statements, and which
+ * events its author had seen. Never what became of its cells.
  */
 final class Event {
 

@@ -125,7 +125,10 @@ final class History {
         }
     }
 
-    /** Every replica pulls from every other one twice: the first round must bring everything, and the second must change nothing. */
+    /**
+     * Every replica pulls from every other one twice: the first round must bring everything, and the second must change
+     * nothing.
+     */
     void settle() {
         packets.forEach(packet -> replicas.get(random.nextInt(replicas.size())).receive(packet));
         for (int round = 0; round < 2; round++) {

@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Says what must be shown to a peer who knows a set of events, from the rules in words:
  *
  * <ul>
- *   <li>A value is live until an event that has seen it overwrites or removes its slot; of several the greatest dot is shown.
- *   <li>Of a counter only the greatest known RESTART counts. An increment counts iff that is also the greatest one in its own past,
- *       and unless the run of increments by its author to which it belongs was removed by a peer who had seen the run's end (that
- *       is the accepted anomaly: who has not seen the end removes nothing of the run).
- *   <li>A map is as late as the last thing in it; of several variants the latest is shown, of equal ones the greater type.
+ *   <li>A value is live until an event that has seen it overwrites or removes its slot; of several the greatest dot is
+ *       shown.
+ *   <li>Of a counter only the greatest known RESTART counts. An increment counts iff that is also the greatest one in
+ *       its own past, and unless the run of increments by its author to which it belongs was removed by a peer who had
+ *       seen the run's end (that is the accepted anomaly: who has not seen the end removes nothing of the run).
+ *   <li>A map is as late as the last thing in it; of several variants the latest is shown, of equal ones the greater
+ *       type.
  * </ul>
  */
 final class Oracle {

@@ -25,7 +25,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One store with one document, as far as the kernel is concerned: what a store does around it, with the oracle's book-keeping. */
+/**
+ * One store with one document, as far as the kernel is concerned: what a store does around it, with the oracle's
+ * book-keeping.
+ */
 final class Replica {
 
     static final String COLLECTION = "cars";

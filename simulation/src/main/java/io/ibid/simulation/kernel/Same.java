@@ -17,7 +17,8 @@ final class Same {
     private Same() {}
 
     /**
-     * The part of a state that is a function of the events: without removal cells, whose purging is everybody's own business.
+     * The part of a state that is a function of the events: without removal cells, whose purging is everybody's own
+     * business.
      *
      * @param live the key, the dot and the content of each cell, one after the other in the order of the slots
      */

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
-/** The peers of a running simulation, as workloads, faults and scenarios drive them. The oracles are told of every call. One thread. */
+/**
+ * The peers of a running simulation, as workloads, faults and scenarios drive them. The oracles are told of every call.
+ * One thread.
+ */
 public interface Cluster {
     VirtualTime time();
 
@@ -39,7 +42,10 @@ public interface Cluster {
     /** Changes the peer's sync scopes. */
     void restrict(SimulatedPeer peer, SyncScopes scopes);
 
-    /** Reports that the peer's folder was replaced by a backup, so that resume tokens for its former store no longer apply. */
+    /**
+     * Reports that the peer's folder was replaced by a backup, so that resume tokens for its former store no longer
+     * apply.
+     */
     void restored(SimulatedPeer peer);
 
     /** Reports that a clock has jumped. */

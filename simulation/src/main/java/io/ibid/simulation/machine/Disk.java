@@ -2,7 +2,10 @@ package io.ibid.simulation.machine;
 
 import io.ibid.core.storage.Snapshot;
 
-/** What a simulated peer keeps its store on. One object serves one process, and returns the disk that the next process finds. */
+/**
+ * What a simulated peer keeps its store on. One object serves one process, and returns the disk that the next process
+ * finds.
+ */
 public sealed interface Disk permits PowerCutStorage, FileDisk {
     /** The power goes off and on again. */
     Disk cutPower();

@@ -25,8 +25,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk on which the store of sorted files runs as it does in production, without a model. Its faults strike the files: reads and writes
- * fail, the disk fills up, a power cut tears sectors in the middle of an operation, and stored bytes change. One thread.
+ * A disk on which the store of sorted files runs as it does in production, without a model. Its faults strike the
+ * files: reads and writes fail, the disk fills up, a power cut tears sectors in the middle of an operation, and stored
+ * bytes change. One thread.
  */
 public final class FileDisk implements Disk {
     /** A fault that lasts until {@link #repair}, also across restarts, and destroys nothing. */

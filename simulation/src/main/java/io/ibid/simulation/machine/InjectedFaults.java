@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Breaks a rule of sync from the outside, for the ablation switches that the production code does not know. It wraps the messages, the writer
- * and the permissions of one process. One thread.
+ * Breaks a rule of sync from the outside, for the ablation switches that the production code does not know. It wraps
+ * the messages, the writer and the permissions of one process. One thread.
  */
 final class InjectedFaults implements Interceptor {
     private final Timers timers;

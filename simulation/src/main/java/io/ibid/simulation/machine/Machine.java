@@ -3,8 +3,8 @@ package io.ibid.simulation.machine;
 import java.util.SplittableRandom;
 
 /**
- * How fast the devices and links of a run are, and where the limits of their databases lie: far below those of production now and then, so that
- * a few documents reach them. Immutable.
+ * How fast the devices and links of a run are, and where the limits of their databases lie: far below those of
+ * production now and then, so that a few documents reach them. Immutable.
  *
  * @param latencyUsMax of a frame
  * @param workUsMax of a piece of work off the loop
@@ -79,7 +79,10 @@ public record Machine(
                 isProgressive);
     }
 
-    /** The same, but half of the time a few documents fill a batch: transactions spill, and commits are written in parts. */
+    /**
+     * The same, but half of the time a few documents fill a batch: transactions spill, and commits are written in
+     * parts.
+     */
     public Machine withSmallBatches(SplittableRandom random) {
         return new Machine(
                 latencyUsMax,

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A storage in memory that can lose power: a batch is certain to survive only once a later sync returned.
  *
- * <p>One object is one process's opening of one disk. {@link #cutPower} and {@link #reopen} end it and return the storage that the next
- * process opens on the same disk. A disk writes its log in order but as far as it likes, so a power cut keeps a prefix of
- * the unsynced batches, and which one is drawn from the seed; none and all are drawn most often, because they break the most programs.
- * A crash of the process alone loses nothing: the operating system still holds what was written.
+ * <p>One object is one process's opening of one disk. {@link #cutPower} and {@link #reopen} end it and return the
+ * storage that the next process opens on the same disk. A disk writes its log in order but as far as it likes, so a
+ * power cut keeps a prefix of the unsynced batches, and which one is drawn from the seed; none and all are drawn most
+ * often, because they break the most programs. A crash of the process alone loses nothing: the operating system still
+ * holds what was written.
  *
- * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until {@link #repair} or
- * a reopening. How much of the unsynced batches a reopening finds is up to the seed, as after a power cut. Thread-safe.
+ * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until
+ * {@link #repair} or a reopening. How much of the unsynced batches a reopening finds is up to the seed, as after a
+ * power cut. Thread-safe.
  */
 public final class PowerCutStorage implements Storage, Disk {
 
@@ -56,7 +58,10 @@ public final class PowerCutStorage implements Storage, Disk {
     /** The content after each batch since, oldest first. */
     private final List<MemoryStorage> unsynced;
 
-    /** The keys that were put while present or removed by a plain remove: removeOnce of one of them would be undefined on a real disk. */
+    /**
+     * The keys that were put while present or removed by a plain remove: removeOnce of one of them would be undefined
+     * on a real disk.
+     */
     private final Set<ByteBuffer> spoiled;
 
     private @Nullable Fault armed;
@@ -96,8 +101,9 @@ public final class PowerCutStorage implements Storage, Disk {
     }
 
     /**
-     * The process ends (closed, killed, or after a failure), the machine does not: keeps everything written, unless a write or sync
-     * failed; then it is like {@link #cutPower}. What survives is still not durable: a power cut may take it until a sync.
+     * The process ends (closed, killed, or after a failure), the machine does not: keeps everything written, unless a
+     * write or sync failed; then it is like {@link #cutPower}. What survives is still not durable: a power cut may take
+     * it until a sync.
      */
     @Override
     public synchronized PowerCutStorage reopen() {
@@ -136,7 +142,10 @@ public final class PowerCutStorage implements Storage, Disk {
         armed = fault;
     }
 
-    /** The cause of a failure is gone, as when space is freed. A failed write has had no effect, and the next sync saves the other batches. */
+    /**
+     * The cause of a failure is gone, as when space is freed. A failed write has had no effect, and the next sync saves
+     * the other batches.
+     */
     public synchronized void repair() {
         if (hasFailedBatch) {
             unsynced.removeLast();

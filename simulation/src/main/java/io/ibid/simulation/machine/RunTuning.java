@@ -5,7 +5,10 @@ import io.ibid.core.threshold.Tuning;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each run its own thresholds and ablation. Several runs proceed in parallel, and all peers of one run share a thread. */
+/**
+ * Gives each run its own thresholds and ablation. Several runs proceed in parallel, and all peers of one run share a
+ * thread.
+ */
 public final class RunTuning {
     private static final ThreadLocal<@Nullable Tuning> OF_THREAD = new ThreadLocal<>();
 

@@ -9,7 +9,10 @@ import io.ibid.core.value.Value;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Stands for the certificate authority of a simulated database. A credential is the encoded grant itself, since nobody forges one. */
+/**
+ * Stands for the certificate authority of a simulated database. A credential is the encoded grant itself, since nobody
+ * forges one.
+ */
 public final class SimulatedAuthority {
     public static final PeerKey KEY = PeerKey.of(HexFormat.of().parseHex("03" + "ca".repeat(PeerKey.LENGTH - 1)));
 

@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The blob files of one device. They outlive its processes; a power cut takes or tears what was written to a partial file since its last sync. */
+/**
+ * The blob files of one device. They outlive its processes; a power cut takes or tears what was written to a partial
+ * file since its last sync.
+ */
 public final class SimulatedBlobs implements Blobs {
     private final SortedMap<String, byte[]> finished = new TreeMap<>();
     private final SortedMap<String, PartialFile> partials = new TreeMap<>();
@@ -37,7 +40,9 @@ public final class SimulatedBlobs implements Blobs {
         full = isFull;
     }
 
-    /** Replaces the present trouble. Like a {@link FileDisk}, the files then fail some calls, or all that need space. */
+    /**
+     * Replaces the present trouble. Like a {@link FileDisk}, the files then fail some calls, or all that need space.
+     */
     public void begin(FileDisk.Trouble next) {
         trouble = next;
         full = next == FileDisk.Trouble.FULL;

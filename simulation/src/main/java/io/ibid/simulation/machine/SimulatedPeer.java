@@ -52,8 +52,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device: a disk, a clock, and the process that runs on it now. Dying takes the process and everything it had planned; what the
- * disk still holds is up to the {@link Disk}. The database in the process is the production code. One thread.
+ * One device: a disk, a clock, and the process that runs on it now. Dying takes the process and everything it had
+ * planned; what the disk still holds is up to the {@link Disk}. The database in the process is the production code. One
+ * thread.
  */
 public final class SimulatedPeer {
     public static final String DATABASE = "simulated";
@@ -484,7 +485,10 @@ public final class SimulatedPeer {
             return weakened(shown, shown.permissions());
         }
 
-        /** Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to hold. */
+        /**
+         * Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to
+         * hold.
+         */
         public void restrictTo(SyncScopes scopes) {
             if (!Ablation.NOSCOPE.isOn()) {
                 database.sync().restrictTo(scopes);

@@ -10,7 +10,10 @@ import io.ibid.simulation.network.SimulatedNetwork.Port;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One device's radio in the {@link Air}. It outlives the device's processes, and checks their schedulers' promises. One thread. */
+/**
+ * One device's radio in the {@link Air}. It outlives the device's processes, and checks their schedulers' promises. One
+ * thread.
+ */
 public final class Antenna {
     /** To connect, read the channel's number and open the channel. */
     private static final long CONNECT_US = 600_000;

@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** The timing of a link between two antennas. Out of range it stalls, and both ends learn of its loss only after a timeout. One thread. */
+/**
+ * The timing of a link between two antennas. Out of range it stalls, and both ends learn of its loss only after a
+ * timeout. One thread.
+ */
 final class RadioLink {
     private static final int PACKET_BYTES = 490;
     private static final int TLS_RECORD_BYTES = 38;

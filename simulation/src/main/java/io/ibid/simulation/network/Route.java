@@ -3,8 +3,8 @@ package io.ibid.simulation.network;
 import io.ibid.core.env.LinkProfile;
 
 /**
- * A further way to a process, with an address, a speed and a profile of its own. Its connections accept every frame at once, as a socket
- * with large buffers does, so a sender cannot tell from its queue how slow they are. One thread.
+ * A further way to a process, with an address, a speed and a profile of its own. Its connections accept every frame at
+ * once, as a socket with large buffers does, so a sender cannot tell from its queue how slow they are. One thread.
  */
 public final class Route {
     final String address;

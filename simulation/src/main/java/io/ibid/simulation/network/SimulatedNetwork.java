@@ -22,10 +22,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections between the processes of a run. Each delivers frames whole, once and in order, as TCP does, and shows
- * the bytes of a slow frame as they arrive; what can go wrong is that it takes
- * long, that a connection is reset at any moment with what is in flight, and that a part of the network cannot reach another for a
- * while: then frames wait, dials fail, and only time tells the ends. One thread.
+ * Connections between the processes of a run. Each delivers frames whole, once and in order, as TCP does, and shows the
+ * bytes of a slow frame as they arrive; what can go wrong is that it takes long, that a connection is reset at any
+ * moment with what is in flight, and that a part of the network cannot reach another for a while: then frames wait,
+ * dials fail, and only time tells the ends. One thread.
  */
 public final class SimulatedNetwork {
     private static final int FRAME_HEADER_BYTES = 4;
@@ -140,7 +140,9 @@ public final class SimulatedNetwork {
         return frames;
     }
 
-    /** A checksum of every frame sent so far, with its time, sender and receiver. A refactoring must leave it unchanged. */
+    /**
+     * A checksum of every frame sent so far, with its time, sender and receiver. A refactoring must leave it unchanged.
+     */
     public long checksum() {
         return checksum.getValue();
     }
@@ -248,7 +250,8 @@ public final class SimulatedNetwork {
     /**
      * A process is gone.
      *
-     * @param isTold whether the other ends of its connections learn of it, as when only the process died and not the device
+     * @param isTold whether the other ends of its connections learn of it, as when only the process died and not the
+     *     device
      */
     public void died(String address, boolean isTold) {
         for (End end : List.copyOf(ends)) {

@@ -3,8 +3,8 @@ package io.ibid.simulation.network;
 import java.util.PriorityQueue;
 
 /**
- * The one queue that everything in a simulated run happens in: by time, and at one time in the order in which it was planned. Time
- * passes only by taking the next event, so a minute costs nothing in which nothing happens. One thread.
+ * The one queue that everything in a simulated run happens in: by time, and at one time in the order in which it was
+ * planned. Time passes only by taking the next event, so a minute costs nothing in which nothing happens. One thread.
  */
 public final class VirtualTime {
     private final PriorityQueue<Event> queue = new PriorityQueue<>();

@@ -20,8 +20,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps anti-entropy from hiding a loss. It removes the {@linkplain Oracle#overdue overdue} documents from each WANT of an anti-entropy round,
- * so I4 finds them missing unless the protocol brings them by itself. Copies that no query selects, and changes in flight, pass. One process.
+ * Keeps anti-entropy from hiding a loss. It removes the {@linkplain Oracle#overdue overdue} documents from each WANT of
+ * an anti-entropy round, so I4 finds them missing unless the protocol brings them by itself. Copies that no query
+ * selects, and changes in flight, pass. One process.
  */
 public final class AntiEntropyFilter implements Interceptor {
 
@@ -34,7 +35,10 @@ public final class AntiEntropyFilter implements Interceptor {
         private Message.@Nullable Hello own;
         private Message.@Nullable Hello remote;
 
-        /** The queries that RESUME_OK has started from nothing, by lane, until its CUT. To reconcile any other one is anti-entropy. */
+        /**
+         * The queries that RESUME_OK has started from nothing, by lane, until its CUT. To reconcile any other one is
+         * anti-entropy.
+         */
         private final Map<Integer, List<Long>> backfills = new TreeMap<>();
 
         private final Set<Long> antiEntropy = new TreeSet<>();

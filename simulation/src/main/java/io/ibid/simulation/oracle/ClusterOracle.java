@@ -197,7 +197,10 @@ public final class ClusterOracle {
         return process;
     }
 
-    /** Whether the process lists a document that the receiver refuses. Only a document that some peer may not write may be listed. */
+    /**
+     * Whether the process lists a document that the receiver refuses. Only a document that some peer may not write may
+     * be listed.
+     */
     private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
         boolean isRefusing = false;
         for (SystemCollection collection : process.database().sync().systemCollections()) {

@@ -10,7 +10,10 @@ import io.ibid.core.value.Value;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The writes that damage has destroyed on their device, and the part of invariant I20 by which the device must list them. */
+/**
+ * The writes that damage has destroyed on their device, and the part of invariant I20 by which the device must list
+ * them.
+ */
 final class DestroyedWrites {
     private final Set<Write> writes = new HashSet<>();
 
@@ -30,7 +33,10 @@ final class DestroyedWrites {
         return writes.contains(new Write(transaction.id(), key));
     }
 
-    /** Whether a row of {@code system:losses} names the document or admits a loss of unknown ones, and does not call the lost work delivered. */
+    /**
+     * Whether a row of {@code system:losses} names the document or admits a loss of unknown ones, and does not call the
+     * lost work delivered.
+     */
     static boolean isListed(Published state, DocumentKey key) {
         for (Value.Struct row : LossTable.rows(state.image().snapshot())) {
             Value id = row.get("document_id");

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has it. */
+/**
+ * Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has
+ * it.
+ */
 final class EvictedWrites {
     private final Guarantees guarantees;
     private final DestroyedWrites destroyed;

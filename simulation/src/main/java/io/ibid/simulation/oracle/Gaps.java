@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The documents that one peer may lack because of an eviction or a restore. Its own gap lasts until the document is back. A peer also inherits
- * a gap from a sender that lacks or withholds a document, and passes on changes that depend on it. That excuses the peer from causal order until the
- * document arrives, but from nothing else.
+ * The documents that one peer may lack because of an eviction or a restore. Its own gap lasts until the document is
+ * back. A peer also inherits a gap from a sender that lacks or withholds a document, and passes on changes that depend
+ * on it. That excuses the peer from causal order until the document arrives, but from nothing else.
  */
 final class Gaps {
     private static final long OPEN = Long.MAX_VALUE;

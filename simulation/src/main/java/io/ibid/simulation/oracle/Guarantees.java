@@ -26,14 +26,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is guaranteed to whom, computed from what the run has done. Of a database it believes only which subscriptions it calls complete.
+ * What is guaranteed to whom, computed from what the run has done. Of a database it believes only which subscriptions
+ * it calls complete.
  *
- * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has wanted them from the
- * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
- * agreement in the end is guaranteed, between neighbours.
+ * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has
+ * wanted them from the beginning too, or the peers form a tree in which nobody wants or writes what the peer above does
+ * not want. Everywhere else only agreement in the end is guaranteed, between neighbours.
  *
- * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and {@link Restrictions}.
- * A first backfill may be overtaken by a subscription that is made while it runs: then it counts as the later one.
+ * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and
+ * {@link Restrictions}. A first backfill may be overtaken by a subscription that is made while it runs: then it counts
+ * as the later one.
  */
 public final class Guarantees {
     private final Population population;
@@ -61,7 +63,10 @@ public final class Guarantees {
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
 
-    /** Peers that have had their first subscriptions completed by some sender, and those that subscribed to more before that. */
+    /**
+     * Peers that have had their first subscriptions completed by some sender, and those that subscribed to more before
+     * that.
+     */
     private final BitSet settled = new BitSet();
 
     private final BitSet hasty = new BitSet();
@@ -78,7 +83,8 @@ public final class Guarantees {
     }
 
     /**
-     * Backfills are shown before they have ended in this run: order is guaranteed only for what a peer tells its users to be complete.
+     * Backfills are shown before they have ended in this run: order is guaranteed only for what a peer tells its users
+     * to be complete.
      *
      * @param saysIt whether it says so of a subscription now
      */
@@ -88,7 +94,10 @@ public final class Guarantees {
 
     // ---- what happens
 
-    /** The subscription is complete, and must stay in order even if the peer now meets a sender that has to complete it first. */
+    /**
+     * The subscription is complete, and must stay in order even if the peer now meets a sender that has to complete it
+     * first.
+     */
     public void completed(int peer, SimulatedQuery query) {
         completed.add(peer + " " + query);
     }
@@ -153,7 +162,9 @@ public final class Guarantees {
                 && users.keySet().stream().anyMatch(peer -> hasEverLacked(peer, rights -> rights.mayWrite(key)));
     }
 
-    /** Whether the peer's database may remove the document from view by itself, for another user or for narrower rights. */
+    /**
+     * Whether the peer's database may remove the document from view by itself, for another user or for narrower rights.
+     */
     boolean mayHide(int peer, DocumentKey key) {
         return hasEverLacked(peer, rights -> rights.mayRead(key))
                 || (users.containsKey(peer)
@@ -165,7 +176,10 @@ public final class Guarantees {
         hasGoneBack = true;
     }
 
-    /** The peer has written a document. Who did not hold it, or only a version that its queries did not select, does not know what others hold. */
+    /**
+     * The peer has written a document. Who did not hold it, or only a version that its queries did not select, does not
+     * know what others hold.
+     */
     void written(int peer, DocumentKey key, @Nullable Record before, Delta delta) {
         if (before == null || !isSelected(always.get(peer), before)) {
             blind.add(peer + " " + key);
@@ -185,7 +199,10 @@ public final class Guarantees {
         rolledBack.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
     }
 
-    /** A sender that has lost the document with a restore does not know that it once sent it, when a version comes that no query selects. */
+    /**
+     * A sender that has lost the document with a restore does not know that it once sent it, when a version comes that
+     * no query selects.
+     */
     private boolean wasRolledBack(int sender, DocumentKey key) {
         return rolledBack.containsKey(sender) && rolledBack.get(sender).contains(key);
     }
@@ -270,8 +287,9 @@ public final class Guarantees {
     }
 
     /**
-     * Whether a scope or a login may have kept the document out of the sender's units up to this token. What a restriction has withheld follows
-     * in a backfill, so the token counts only for the subscriptions that it calls complete.
+     * Whether a scope or a login may have kept the document out of the sender's units up to this token. What a
+     * restriction has withheld follows in a backfill, so the token counts only for the subscriptions that it calls
+     * complete.
      */
     boolean mayBeWithheld(int sender, int receiver, DocumentKey key, ResumeToken token) {
         Set<SimulatedQuery> complete = queriesAmong(receiver, token.complete());
@@ -295,7 +313,10 @@ public final class Guarantees {
         return false;
     }
 
-    /** Whether a subscription selects the document: by its id, by the kind that it has at a sender, or in the receiver's own version. */
+    /**
+     * Whether a subscription selects the document: by its id, by the kind that it has at a sender, or in the receiver's
+     * own version.
+     */
     static boolean isWanted(SortedSet<SimulatedQuery> queries, DocumentKey key, Value kind, @Nullable Record own) {
         for (SimulatedQuery query : queries) {
             if (query.covers(key) || query.selects(key, kind) || (own != null && query.selects(own))) {
@@ -330,7 +351,10 @@ public final class Guarantees {
                         && !wasRolledBack(sender, key));
     }
 
-    /** A sender that has not seen the receiver's own write cannot know that the receiver holds the document, or that a query selects it. */
+    /**
+     * A sender that has not seen the receiver's own write cannot know that the receiver holds the document, or that a
+     * query selects it.
+     */
     private boolean isKnownToSender(int receiver, Record own) {
         String held = receiver + " " + own.key();
         return !blind.contains(held)
@@ -367,8 +391,9 @@ public final class Guarantees {
     }
 
     /**
-     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only one sender, which takes the
-     * whole collection. Not while the kind is of the peer's own choice: until the sender hears of it, the document may have left the query there.
+     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only
+     * one sender, which takes the whole collection. Not while the kind is of the peer's own choice: until the sender
+     * hears of it, the document may have left the query there.
      */
     boolean isInOrderWhileSelected(int peer, Record record) {
         DocumentKey key = record.key();
@@ -381,8 +406,8 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the receiver's subscriptions select the document now. By kind, the receiver's own version decides if there is one: a document that
-     * no longer matches there is left as it is.
+     * Whether the receiver's subscriptions select the document now. By kind, the receiver's own version decides if
+     * there is one: a document that no longer matches there is left as it is.
      */
     boolean wants(int receiver, Record has, @Nullable Record gets) {
         return isSelectedByTenant(receiver, has) || isSelected(subscribed(receiver), gets == null ? has : gets);
@@ -394,8 +419,9 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the receiver must end with the sender's version of a document that it {@link #wants}. A receiver whose scope or login withholds its
-     * own writes may select a document by the kind that one of them has set, which no sender knows.
+     * Whether the receiver must end with the sender's version of a document that it {@link #wants}. A receiver whose
+     * scope or login withholds its own writes may select a document by the kind that one of them has set, which no
+     * sender knows.
      */
     boolean isOwed(int sender, int receiver, Record has) {
         DocumentKey key = has.key();

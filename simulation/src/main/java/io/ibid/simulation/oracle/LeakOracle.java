@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into every frame for what its sender must not send to its receiver. Values carry marks that occur nowhere else; a mark that comes to a peer
- * while a scope keeps its collection from a remote peer must not be in any frame to that remote peer, until the scope opens. One thread.
+ * Looks into every frame for what its sender must not send to its receiver. Values carry marks that occur nowhere else;
+ * a mark that comes to a peer while a scope keeps its collection from a remote peer must not be in any frame to that
+ * remote peer, until the scope opens. One thread.
  */
 public final class LeakOracle {
     private static final byte[] MARK = "secret-".getBytes(StandardCharsets.US_ASCII);
@@ -119,7 +120,10 @@ public final class LeakOracle {
         }
     }
 
-    /** The number that begins here; 0, which no secret has, when the chunk ends before it does: more digits may be in the next one. */
+    /**
+     * The number that begins here; 0, which no secret has, when the chunk ends before it does: more digits may be in
+     * the next one.
+     */
     private static long number(byte[] frame, int from) {
         long number = 0;
         int at = from;

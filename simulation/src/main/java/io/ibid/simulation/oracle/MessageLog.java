@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads all frames of a run and keeps which kinds of messages there were. One thread. */
 public final class MessageLog {
-    /** The messages and RESET reasons that a range of seeds should reach. Those about set-aside documents are left to scripted tests. */
+    /**
+     * The messages and RESET reasons that a range of seeds should reach. Those about set-aside documents are left to
+     * scripted tests.
+     */
     public static final List<String> ALL = List.of(
             "HELLO",
             "SUBS",

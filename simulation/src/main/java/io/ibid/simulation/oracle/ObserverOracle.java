@@ -23,8 +23,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * An observer in one process: whatever it is shown is what the database held at some published commit, each time at a later one, and in the
- * end at the last. One thread.
+ * An observer in one process: whatever it is shown is what the database held at some published commit, each time at a
+ * later one, and in the end at the last. One thread.
  */
 public final class ObserverOracle {
     private static final long MEMORY_BYTES = 1 << 26;

@@ -41,8 +41,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows what every transaction wrote and what its writer had seen, and checks after every commit what readers can see there. It believes
- * nothing that the engine says about itself: it looks at the version vectors of the documents alone.
+ * Knows what every transaction wrote and what its writer had seen, and checks after every commit what readers can see
+ * there. It believes nothing that the engine says about itself: it looks at the version vectors of the documents alone.
  *
  * <p>What may be expected of whom is for {@link Guarantees} to say.
  */
@@ -73,7 +73,10 @@ public final class Oracle {
 
     private final BitSet lost = new BitSet();
 
-    /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
+    /**
+     * @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of
+     *     every peer
+     */
     public Oracle(Guarantees guarantees, int watchedOneIn) {
         this.guarantees = guarantees;
         this.evictedWrites = new EvictedWrites(guarantees, destroyedWrites, shares);
@@ -92,7 +95,10 @@ public final class Oracle {
         return shares;
     }
 
-    /** The peer whose present history a resume token for this store describes; null if a restore or a salvage has replaced that history. */
+    /**
+     * The peer whose present history a resume token for this store describes; null if a restore or a salvage has
+     * replaced that history.
+     */
     @Nullable
     Integer ownerOf(StoreId store, ResumeToken token) {
         Integer owner = peerByStore.get(store);
@@ -201,7 +207,9 @@ public final class Oracle {
         return transaction;
     }
 
-    /** Takes back the peer's last transaction if the store has not accepted it. Call it before the next one is decided. */
+    /**
+     * Takes back the peer's last transaction if the store has not accepted it. Call it before the next one is decided.
+     */
     public void retractIfRejected(int peer, Head head) {
         Shown.Decision last = shown(peer).lastDecided;
         shown(peer).lastDecided = null;
@@ -238,8 +246,8 @@ public final class Oracle {
     }
 
     /**
-     * A clock that was far ahead follows the wall clock back, and then passes times that it has issued before. That is safe for different documents,
-     * and the checks of the dots still hold for each document.
+     * A clock that was far ahead follows the wall clock back, and then passes times that it has issued before. That is
+     * safe for different documents, and the checks of the dots still hold for each document.
      */
     private void forgetTicksIfClockWasCorrected(int peer, long tick) {
         if (HybridClock.isFarAhead(latestTickByPeer.getOrDefault(peer, 0L), HybridClock.milliseconds(tick))) {
@@ -249,7 +257,10 @@ public final class Oracle {
         latestTickByPeer.merge(peer, tick, HybridClock::max);
     }
 
-    /** Whether a peer deletes the document and another peer writes it without knowing: some fields survive, and others do not. */
+    /**
+     * Whether a peer deletes the document and another peer writes it without knowing: some fields survive, and others
+     * do not.
+     */
     private boolean isTorn(DocumentKey key, VersionVector before, boolean deletes) {
         return byDocument.getOrDefault(key, List.of()).stream()
                 .anyMatch(other -> (deletes || other.deleted().contains(key)) && !before.covers(other.dot(key)));
@@ -328,8 +339,8 @@ public final class Oracle {
     }
 
     /**
-     * A unit lacks what its sender lacked when it cut the unit, and what a scope or a login has withheld. Of a store that was replaced, any gap
-     * may have come.
+     * A unit lacks what its sender lacked when it cut the unit, and what a scope or a login has withheld. Of a store
+     * that was replaced, any gap may have come.
      */
     private void inheritGaps(int peer, Published state, StoreId sender) {
         Shown shown = shown(peer);
@@ -460,8 +471,8 @@ public final class Oracle {
     }
 
     /**
-     * Precedes {@link #reopened} or {@link #restored} for a peer whose files may be damaged. A destroyed document then counts as evicted, so I8
-     * still demands all others, and I4 demands that it comes back.
+     * Precedes {@link #reopened} or {@link #restored} for a peer whose files may be damaged. A destroyed document then
+     * counts as evicted, so I8 still demands all others, and I4 demands that it comes back.
      */
     public void damaged(int peer, Published state, Predicate<DocumentKey> isDestroyed, boolean isRestored) {
         Shown shown = shown(peer);
@@ -517,7 +528,10 @@ public final class Oracle {
         }
     }
 
-    /** The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may know more of it. */
+    /**
+     * The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may
+     * know more of it.
+     */
     public void restored(int peer, Published state) {
         shownByPeer.remove(peer);
         shown(peer).beginNewHistory();
@@ -563,8 +577,8 @@ public final class Oracle {
     }
 
     /**
-     * The writer does not know the transaction any more, so nobody may. From now on it never was: later events of the same actor would
-     * look as if they included it, and its dot is free again.
+     * The writer does not know the transaction any more, so nobody may. From now on it never was: later events of the
+     * same actor would look as if they included it, and its dot is free again.
      */
     private void lose(Written transaction) {
         shownByPeer.forEach((other, seen) -> {
@@ -662,8 +676,8 @@ public final class Oracle {
     }
 
     /**
-     * Everything that was ever written counts here, and every deletion too, were it purged since. Only for runs in which nobody loses power and
-     * nobody is away for longer than servers remember.
+     * Everything that was ever written counts here, and every deletion too, were it purged since. Only for runs in
+     * which nobody loses power and nobody is away for longer than servers remember.
      */
     void isTrue(int peer, Published state) {
         truth.forEach((key, document) -> {
@@ -678,7 +692,10 @@ public final class Oracle {
         });
     }
 
-    /** A document that a scope or a login still withholds is not counted: a random run lifts those in the end, and checks again. */
+    /**
+     * A document that a scope or a login still withholds is not counted: a random run lifts those in the end, and
+     * checks again.
+     */
     private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
         if (!guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
@@ -690,8 +707,8 @@ public final class Oracle {
     }
 
     /**
-     * The documents that I4 owes the receiver, and that the sender has not changed since the receiver's resume token. The protocol must bring
-     * those without anti-entropy.
+     * The documents that I4 owes the receiver, and that the sender has not changed since the receiver's resume token.
+     * The protocol must bring those without anti-entropy.
      */
     public List<DocumentKey> overdue(int receiver, Published state, StoreId sender) {
         Integer owner = peerByStore.get(sender);

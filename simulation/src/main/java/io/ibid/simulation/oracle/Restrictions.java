@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sync scopes and logins of a run, and how long each has applied. A restriction that has ended still covers the commits that the sender had
- * made by then, because the receiver gets what was withheld only with a later unit. One thread.
+ * The sync scopes and logins of a run, and how long each has applied. A restriction that has ended still covers the
+ * commits that the sender had made by then, because the receiver gets what was withheld only with a later unit. One
+ * thread.
  */
 final class Restrictions {
     private final List<Boolean> servers;
@@ -88,7 +89,9 @@ final class Restrictions {
         return hasScope(peer, collection, each -> each.period.reaches(peer, commit));
     }
 
-    /** Whether a scope or a login may keep the document from a receiver that has the sender's changes up to this commit. */
+    /**
+     * Whether a scope or a login may keep the document from a receiver that has the sender's changes up to this commit.
+     */
     boolean mayWithhold(int sender, int receiver, DocumentKey key, long commit) {
         for (Scope each : scopes) {
             if (each.peer == sender

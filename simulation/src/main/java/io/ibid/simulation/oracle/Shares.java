@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 public final class Shares {
     private final SortedMap<String, long[]> counts = new TreeMap<>();
 
-    /** Of the {@code concerned} occasions on which an invariant applied to a document, it was enforced on {@code checked}. */
+    /**
+     * Of the {@code concerned} occasions on which an invariant applied to a document, it was enforced on
+     * {@code checked}.
+     */
     public record Share(long checked, long concerned) {
         public Share plus(Share other) {
             return new Share(checked + other.checked, concerned + other.concerned);

@@ -40,9 +40,11 @@ import org.jspecify.annotations.Nullable;
  * The invariants of runs with logins and attachments, in which peer 0 is the server. One thread.
  *
  * <ul>
- *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
+ *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits
+ *       it.
  *   <li>I17: a device reports no write or content of its present user as synced that the server lacks.
- *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its author lacked.
+ *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its
+ *       author lacked.
  *   <li>I21: a write that a restored server has lost comes back, or its device lists the loss.
  * </ul>
  */
@@ -62,7 +64,10 @@ public final class ShopOracle {
 
         private boolean isGivenUp;
 
-        /** The events that the device has deleted together with this one; null before that, and once another peer has shown the document alive. */
+        /**
+         * The events that the device has deleted together with this one; null before that, and once another peer has
+         * shown the document alive.
+         */
         private @Nullable VersionVector deleted;
 
         /** The content that it has attached, while the device answers for it. */
@@ -95,10 +100,16 @@ public final class ShopOracle {
     private final List<SimulatedPeer> peers;
     private final List<Write> writes = new ArrayList<>();
 
-    /** The documents that each user has written on each device, also as INITIAL. An author may see them without the right to read. */
+    /**
+     * The documents that each user has written on each device, also as INITIAL. An author may see them without the
+     * right to read.
+     */
     private final Set<Authored> authored = new HashSet<>();
 
-    /** What the server's own application has evicted. A crash may keep a unit and its eviction, and let neither be published. */
+    /**
+     * What the server's own application has evicted. A crash may keep a unit and its eviction, and let neither be
+     * published.
+     */
     private final Map<DocumentKey, VersionVector> evictedByServer = new TreeMap<>();
 
     private final Map<String, byte[]> photos = new TreeMap<>();
@@ -174,7 +185,10 @@ public final class ShopOracle {
         }
     }
 
-    /** A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices have released. */
+    /**
+     * A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices
+     * have released.
+     */
     public void restored(int peer) {
         restored.set(peer);
         writes.stream()
@@ -183,8 +197,8 @@ public final class ShopOracle {
     }
 
     /**
-     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell, once it lists a loss. Until
-     * then the damage may be corrected, or not met yet.
+     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell,
+     * once it lists a loss. Until then the damage may be corrected, or not met yet.
      */
     public void damaged(int device, Published state, Destruction destruction) {
         for (Write write : writes) {
@@ -346,7 +360,10 @@ public final class ShopOracle {
         return write.user.equals(guarantees.user(write.device()).name());
     }
 
-    /** A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no sync scope may have kept it local. */
+    /**
+     * A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no
+     * sync scope may have kept it local.
+     */
     private boolean isOwed(Write write) {
         return !write.isGivenUp
                 && !isDeletedUnseen(write)
@@ -360,7 +377,10 @@ public final class ShopOracle {
         return guarantees.restrictions().isScopedSince(write.device(), write.key.collection(), write.commit);
     }
 
-    /** A server ignores the forbidden deletion of a document that never left its device, since nothing would remain of either. */
+    /**
+     * A server ignores the forbidden deletion of a document that never left its device, since nothing would remain of
+     * either.
+     */
     private boolean isDeletedUnseen(Write write) {
         return write.deleted != null;
     }
@@ -389,7 +409,10 @@ public final class ShopOracle {
 
     // ---- after the faults
 
-    /** The first write or content of a present user that the server lacks, although that user may write it; null for none. */
+    /**
+     * The first write or content of a present user that the server lacks, although that user may write it; null for
+     * none.
+     */
     public @Nullable Violation undelivered() {
         if (peers.get(SERVER).process() == null) {
             return new Violation("I16", "the server has not started again after its last fault");

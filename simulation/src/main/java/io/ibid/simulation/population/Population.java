@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
  * @param dials per peer the numbers of the peers it dials; together they connect everybody
  * @param servers per peer whether it takes everything as a server does
  * @param queries per peer what it subscribes to when the run begins; a server's are what it gets without
- * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody wants is guaranteed
+ * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody
+ *     wants is guaranteed
  */
 public record Population(
         Topology shape,
@@ -51,7 +52,10 @@ public record Population(
         return of(random, count, shape, spread, collections, tenants);
     }
 
-    /** One of the two kinds of network in which causal order is promised: equal subscriptions, or a tree in which they shrink. */
+    /**
+     * One of the two kinds of network in which causal order is promised: equal subscriptions, or a tree in which they
+     * shrink.
+     */
     public static Population ordered(SplittableRandom random, int count, List<String> collections, int tenants) {
         Topology shape = Topology.values()[random.nextInt(Topology.values().length)];
         Spread spread = shape.isTree() && random.nextBoolean() ? Spread.SHRINKING : Spread.EQUAL;
@@ -93,7 +97,8 @@ public record Population(
     }
 
     /**
-     * One server, peer 0, and devices that all dial it. In two thirds of the draws, some devices are also linked with each other.
+     * One server, peer 0, and devices that all dial it. In two thirds of the draws, some devices are also linked with
+     * each other.
      *
      * @param common further subscriptions of all peers
      */
@@ -116,7 +121,10 @@ public record Population(
                 isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.queries, isStar);
     }
 
-    /** Devices that have no configured links among themselves. In half of the draws peer 0 is a server, which only peer 1 reaches. */
+    /**
+     * Devices that have no configured links among themselves. In half of the draws peer 0 is a server, which only peer
+     * 1 reaches.
+     */
     public static Population ofRadios(SplittableRandom random, int count, List<String> collections, int tenants) {
         Spread spread = random.nextBoolean() ? Spread.EQUAL : Spread.COMMON;
         Population drawn = of(random, count, Topology.RANDOM, spread, collections, tenants);

@@ -5,7 +5,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** What a login in a shop may do, by tenant. All may read and write tenant 0; tenants 1 and 2 are the northern and the southern shop. */
+/**
+ * What a login in a shop may do, by tenant. All may read and write tenant 0; tenants 1 and 2 are the northern and the
+ * southern shop.
+ */
 public enum Rights {
     NORTH("01", "01"),
     SOUTH("02", "02"),

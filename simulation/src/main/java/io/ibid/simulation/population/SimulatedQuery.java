@@ -16,8 +16,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of a simulated peer: a collection, or the part of it that belongs to one tenant. A document's tenant stands in its id and, from
- * its creation on, in a field; so it never leaves the query of its tenant, unless a deletion takes the field away.
+ * One subscription of a simulated peer: a collection, or the part of it that belongs to one tenant. A document's tenant
+ * stands in its id and, from its creation on, in a field; so it never leaves the query of its tenant, unless a deletion
+ * takes the field away.
  *
  * @param tenant whose documents; of no meaning for the whole collection
  */
@@ -75,7 +76,9 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return isMutable() && collection.equals(key.collection()) && kind.equals(Value.of(tenant));
     }
 
-    /** Whether a query by the tenant's field selects the document as it is. A deletion may have taken that field away. */
+    /**
+     * Whether a query by the tenant's field selects the document as it is. A deletion may have taken that field away.
+     */
     public boolean selectsByTenant(Record record) {
         if (form != Form.FIELD || !covers(record.key())) {
             return false;

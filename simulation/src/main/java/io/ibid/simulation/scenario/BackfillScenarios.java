@@ -13,8 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Long first backfills in which a rule matters: they break off at a certain moment, or are shown as they come while something else must stay in order.
- * Peer 0 is a server, peer 1 backfills.
+ * Long first backfills in which a rule matters: they break off at a certain moment, or are shown as they come while
+ * something else must stay in order. Peer 0 is a server, peer 1 backfills.
  */
 final class BackfillScenarios {
     static final Set<Ablation> RULES = Collections.unmodifiableSet(EnumSet.of(
@@ -85,7 +85,10 @@ final class BackfillScenarios {
         stage.scope(0, OTHER, SyncScope.ALL_PEERS);
     }
 
-    /** A document entered the query while nobody looked, so that it has to come again; the link breaks when that has been said. */
+    /**
+     * A document entered the query while nobody looked, so that it has to come again; the link breaks when that has
+     * been said.
+     */
     static void brokenAfterNeed(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -116,7 +119,10 @@ final class BackfillScenarios {
         }
     }
 
-    /** While a collection is downloaded and shown, more of it is written, each time after something that the peer has subscribed to before. */
+    /**
+     * While a collection is downloaded and shown, more of it is written, each time after something that the peer has
+     * subscribed to before.
+     */
     static void aheadOfTheLiveLane(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -132,7 +138,10 @@ final class BackfillScenarios {
         }
     }
 
-    /** Another server has an answer, and a later version of the question: the answer comes first, while the question is wanted in order. */
+    /**
+     * Another server has an answer, and a later version of the question: the answer comes first, while the question is
+     * wanted in order.
+     */
     static void besideAnotherSender(Stage stage) {
         stage.cut(0, 2);
         stage.cut(1, 2);

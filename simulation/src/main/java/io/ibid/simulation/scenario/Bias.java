@@ -9,8 +9,8 @@ import io.ibid.simulation.workload.Traffic;
 import java.util.SplittableRandom;
 
 /**
- * Runs in which a rule that is left out is soon missed: small, so that everything meets everything, and with much of what the rule is about.
- * Confined to one plan.
+ * Runs in which a rule that is left out is soon missed: small, so that everything meets everything, and with much of
+ * what the rule is about. Confined to one plan.
  */
 public final class Bias {
     private final SplittableRandom random;

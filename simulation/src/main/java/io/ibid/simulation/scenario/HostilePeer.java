@@ -84,7 +84,10 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         }
     }
 
-    /** A cell of an event that its sender does not count among those it knows. No document is like that, so nobody may take it for one. */
+    /**
+     * A cell of an event that its sender does not count among those it knows. No document is like that, so nobody may
+     * take it for one.
+     */
     static void unknownEvent(Stage stage) {
         stage.start(0, 1);
         HostilePeer liar = stage.liar(NUMBER);

@@ -6,8 +6,9 @@ import io.ibid.simulation.machine.Machine;
 import java.util.SplittableRandom;
 
 /**
- * A device loses its rights in each of three ways: they are narrowed, its login expires, or its login is revoked. Neither the server nor the
- * other device may send it what is written then, and it catches up after its next login. The seed decides the order and the restarts.
+ * A device loses its rights in each of three ways: they are narrowed, its login expires, or its login is revoked.
+ * Neither the server nor the other device may send it what is written then, and it catches up after its next login. The
+ * seed decides the order and the restarts.
  */
 public final class LoginScenario implements Scenario {
     private static final int SERVER = 0;

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * An upstream server, two regional servers and three devices write and delete, while servers restart and lose their upstream. Then a regional
- * server evicts a change that only it still has, and the upstream must get it all the same.
+ * An upstream server, two regional servers and three devices write and delete, while servers restart and lose their
+ * upstream. Then a regional server evicts a change that only it still has, and the upstream must get it all the same.
  */
 public final class RegionScenario implements Scenario {
     private static final int UPSTREAM = 0;

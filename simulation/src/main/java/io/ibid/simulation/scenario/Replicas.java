@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Stores that apply one list of changes, each at another time, as the replicas of a server would: they must be equal to the byte. */
+/**
+ * Stores that apply one list of changes, each at another time, as the replicas of a server would: they must be equal to
+ * the byte.
+ */
 final class Replicas {
     private static final long HOUR_MS = 3_600_000;
     private static final long START_MS = 1_750_000_000_000L;

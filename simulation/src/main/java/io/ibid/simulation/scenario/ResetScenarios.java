@@ -4,7 +4,10 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.List;
 
-/** The reasons to refuse a resume token to which neither chance nor the schedule of any rule leads. For the peers of {@link Scenarios#family}. */
+/**
+ * The reasons to refuse a resume token to which neither chance nor the schedule of any rule leads. For the peers of
+ * {@link Scenarios#family}.
+ */
 public final class ResetScenarios {
     /** More than those of which a small peer keeps the chain, by more than one of its blocks. */
     private static final int COMMITS = 67_000;

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one seed makes of a run. Each seed draws everything anew, so that many seeds together meet what no plan would have thought of.
- * Immutable.
+ * What one seed makes of a run. Each seed draws everything anew, so that many seeds together meet what no plan would
+ * have thought of. Immutable.
  *
  * @param ablation the rule to leave out
  * @param stepsMax how many things happen at most
@@ -257,8 +257,8 @@ public record RunPlan(
     }
 
     /**
-     * How long peers have to agree in the end. A restored or salvaged peer is a new store, and peers first wait for a backfill of the former one. Surplus
-     * documents are offered one page per commit, so tiny pages take longer.
+     * How long peers have to agree in the end. A restored or salvaged peer is a new store, and peers first wait for a
+     * backfill of the former one. Surplus documents are offered one page per commit, so tiny pages take longer.
      */
     public long calmMs() {
         long restoreMs = restoresFolders() || damagesFiles() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
@@ -266,7 +266,10 @@ public record RunPlan(
         return traffic.calmMs() + restoreMs + idleTimeoutMs() + offeredPages * OFFERED_PAGE_MS;
     }
 
-    /** How much longer peers have if they are not quiet then. Each lane asks about every document by HELD, so tiny requests take longer. */
+    /**
+     * How much longer peers have if they are not quiet then. Each lane asks about every document by HELD, so tiny
+     * requests take longer.
+     */
     public long overtimeMs() {
         long requestsPerLane = traffic.documents() / SyncThreshold.HELD_CANDIDATES.value();
         return OVERTIME_MS + Limits.LANES * requestsPerLane * HELD_REQUEST_MS;

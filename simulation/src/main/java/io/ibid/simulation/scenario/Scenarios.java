@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must happen for a rule to matter that chance hardly ever meets. Three peers in a row that all want everything: 0 and 1 are linked, and 1 and
- * 2.
+ * What must happen for a rule to matter that chance hardly ever meets. Three peers in a row that all want everything: 0
+ * and 1 are linked, and 1 and 2.
  */
 public final class Scenarios {
     /** Past the week for which small peers remember deletions, and within the month of servers. */
@@ -85,7 +85,8 @@ public final class Scenarios {
     }
 
     /**
-     * Small peers that come and go for weeks, together and alone, write and delete. All meet the server before it purges.
+     * Small peers that come and go for weeks, together and alone, write and delete. All meet the server before it
+     * purges.
      *
      * @param random what happens when
      */
@@ -194,7 +195,10 @@ public final class Scenarios {
                 null);
     }
 
-    /** A peer was away while a document was deleted, and brings it back to a peer that has purged the tombstone. Only the server still knows. */
+    /**
+     * A peer was away while a document was deleted, and brings it back to a peer that has purged the tombstone. Only
+     * the server still knows.
+     */
     private static void zombie(Stage stage, boolean isLinkLost) {
         stage.ignorePurgeRecords();
         stage.start(0, 1, 2);
@@ -312,7 +316,10 @@ public final class Scenarios {
         stage.requireSeen(1, "x", 0);
     }
 
-    /** A document comes over two links, the second time while it is still on its way to the disk. Who then says to have it must have it. */
+    /**
+     * A document comes over two links, the second time while it is still on its way to the disk. Who then says to have
+     * it must have it.
+     */
     private static void secondHand(Stage stage) {
         stage.start(0, 1, 2);
         for (int i = 0; i < 20; i++) {
@@ -339,7 +346,10 @@ public final class Scenarios {
                 false);
     }
 
-    /** Peer 1 gets changes from 2 before 0 can send them, and then 2 is gone. Who acknowledges what it was only told of must have it. */
+    /**
+     * Peer 1 gets changes from 2 before 0 can send them, and then 2 is gone. Who acknowledges what it was only told of
+     * must have it.
+     */
     private static void hearsay(Stage stage) {
         stage.start(0, 1, 2, 3);
         for (int i = 0; i < 3; i++) {

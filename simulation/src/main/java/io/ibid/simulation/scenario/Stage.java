@@ -34,7 +34,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A run as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the beginning. One thread. */
+/**
+ * A run as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the
+ * beginning. One thread.
+ */
 public final class Stage {
     /** The collection that everything happens in. */
     public static final String COLLECTION = "a";
@@ -127,7 +130,10 @@ public final class Stage {
         logIn(number, SimulatedAuthority.permit(COLLECTION, SimulatedAuthority.isNot(key(id)), "true"));
     }
 
-    /** From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep a document deleted. */
+    /**
+     * From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep
+     * a document deleted.
+     */
     void ignorePurgeRecords() {
         cluster.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
     }
@@ -249,7 +255,10 @@ public final class Stage {
         }
     }
 
-    /** So long that deletions until now may be purged. Nobody should run: nothing happens for longer than it takes to tell. */
+    /**
+     * So long that deletions until now may be purged. Nobody should run: nothing happens for longer than it takes to
+     * tell.
+     */
     void passDays(int days) {
         oracle.guarantees().outlived();
         run(days * DAY_MS);

@@ -1,4 +1,7 @@
-/** What happens in one run: the plan that a seed draws, and scripted scenarios for situations that chance hardly ever reaches. */
+/**
+ * What happens in one run: the plan that a seed draws, and scripted scenarios for situations that chance hardly ever
+ * reaches.
+ */
 @NullMarked
 package io.ibid.simulation.scenario;
 

@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks after it has carried an
- * eighth of that, and the backlog must reach all peers before any pair of them has exchanged a few times its size. Peers of earlier releases
- * promise no such thing, so their connections last. One thread.
+ * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks
+ * after it has carried an eighth of that, and the backlog must reach all peers before any pair of them has exchanged a
+ * few times its size. Peers of earlier releases promise no such thing, so their connections last. One thread.
  */
 public final class Backlog {
 

@@ -22,7 +22,10 @@ public final class IndexChanges {
         this.random = new SplittableRandom(seed * 53 + 7);
     }
 
-    /** As a process does that has opened its database; only that the steps are so small that something happens between them. */
+    /**
+     * As a process does that has opened its database; only that the steps are so small that something happens between
+     * them.
+     */
     public void begin(Indexing indexing) {
         indexing.setStepMax(random.nextInt(1, 4));
         indexing.resume();

@@ -30,8 +30,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens in a shop besides writes and faults: users log in and out, logins are renewed, expire and are revoked, uplinks fail, photos are
- * taken, and the day is evicted. Peer 0 is the server. As in a storm, each seed leaves some of these out. One thread.
+ * What happens in a shop besides writes and faults: users log in and out, logins are renewed, expire and are revoked,
+ * uplinks fail, photos are taken, and the day is evicted. Peer 0 is the server. As in a storm, each seed leaves some of
+ * these out. One thread.
  */
 public final class ShopDay {
 
@@ -239,7 +240,10 @@ public final class ShopDay {
         });
     }
 
-    /** Mostly small. The first photo may have several chunks, and even a file of its own, which it often has where faults strike files. */
+    /**
+     * Mostly small. The first photo may have several chunks, and even a file of its own, which it often has where
+     * faults strike files.
+     */
     private int photoBytes(SimulatedPeer device) {
         if (photos.isEmpty() && device.files() != null && random.nextBoolean()) {
             return BlobTable.CONTENT_BYTES_MAX + random.nextInt(1, 10_000);

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * People change their minds: they subscribe to more and to less, and they change to whom a device sends what, while it runs and while it does
- * not. One thread.
+ * People change their minds: they subscribe to more and to less, and they change to whom a device sends what, while it
+ * runs and while it does not. One thread.
  */
 public final class SubscriptionChanges {
     private final Cluster cluster;
@@ -23,7 +23,10 @@ public final class SubscriptionChanges {
     private final Guarantees guarantees;
     private final boolean keepsFirstQueries;
 
-    /** @param isOrdered whether causal order is to be promised throughout, so that no peer cancels what it has had from the start */
+    /**
+     * @param isOrdered whether causal order is to be promised throughout, so that no peer cancels what it has had from
+     *     the start
+     */
     public SubscriptionChanges(
             Cluster cluster,
             Population population,

@@ -20,8 +20,9 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Random transactions over a few documents of a few collections, so that peers meet on the same fields again and again: with values of
- * other types in the place of maps and counters, and with INITIAL documents that several peers bring in on their own.
+ * Random transactions over a few documents of a few collections, so that peers meet on the same fields again and again:
+ * with values of other types in the place of maps and counters, and with INITIAL documents that several peers bring in
+ * on their own.
  */
 public final class Workload {
     private static final List<Path> FIELDS = List.of(Path.of("x"), Path.of("y"), Path.of("m", "z"));

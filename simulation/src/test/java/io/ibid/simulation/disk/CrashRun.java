@@ -30,9 +30,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seeded history of a store over several processes. Before every write, fsync and deletion it cuts the power of a copy of the disk, and
- * opens that copy: the content must be the last acknowledged state or a later one. Each process starts from a crash of the one before, so
- * the power is also cut during recovery.
+ * One seeded history of a store over several processes. Before every write, fsync and deletion it cuts the power of a
+ * copy of the disk, and opens that copy: the content must be the last acknowledged state or a later one. Each process
+ * starts from a crash of the one before, so the power is also cut during recovery.
  */
 final class CrashRun {
     /** A fault of the store that the run must notice, imitated on the disk. Returns false to skip the operation. */

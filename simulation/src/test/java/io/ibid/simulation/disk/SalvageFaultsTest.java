@@ -311,7 +311,10 @@ class SalvageFaultsTest {
         assertThat(folder.content("1-1.table")).isEqualTo(table);
     }
 
-    /** With a stale copy, the work that the newest user has retained would lose its author when the store's own entry is damaged. */
+    /**
+     * With a stale copy, the work that the newest user has retained would lose its author when the store's own entry is
+     * damaged.
+     */
     @Test
     void a_change_of_user_survives_a_power_cut_in_the_spare_names() throws IOException {
         SimulatedFolder folder = original.afterKill();

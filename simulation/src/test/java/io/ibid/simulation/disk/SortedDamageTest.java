@@ -178,7 +178,9 @@ class SortedDamageTest {
         assertThat(folder.openFiles()).isZero();
     }
 
-    /** Asserts that the result is whole, and that it differs from the last state only where the report admits losses. */
+    /**
+     * Asserts that the result is whole, and that it differs from the last state only where the report admits losses.
+     */
     private DamageReport salvage(SimulatedFolder folder) {
         DamageReport report = new DamageReport();
         SortedSalvage.repair(folder, options(folder), report, put -> 0, Batch::new);

@@ -171,7 +171,10 @@ class SortedStorageTest {
     /** A snapshot whose cursor stands on the first entry, and the number that all its entries hold. */
     private record OldReader(Snapshot snapshot, Cursor cursor, int round) {}
 
-    /** Overwrites 50 entries with the round's number, which fills a memtable, and opens readers of that state. Only the writer flushes. */
+    /**
+     * Overwrites 50 entries with the round's number, which fills a memtable, and opens readers of that state. Only the
+     * writer flushes.
+     */
     private void writeAndOpen(int round, int readers, List<OldReader> open) {
         Batch batch = new Batch();
         byte[] value = new byte[1_000];
@@ -374,7 +377,9 @@ class SortedStorageTest {
         assertThat(count(storage)).isEqualTo(ENTRIES);
     }
 
-    /** The disk of a process that was killed with two memtables of 1 MiB in its journal, whose files have half of that. */
+    /**
+     * The disk of a process that was killed with two memtables of 1 MiB in its journal, whose files have half of that.
+     */
     private static SimulatedFolder killedWithLongJournal(StoreOptions large) {
         SimulatedFolder disk = new SimulatedFolder();
         try (Storage first = SortedStorage.open(disk, large)) {

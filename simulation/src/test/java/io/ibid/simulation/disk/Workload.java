@@ -40,7 +40,9 @@ final class Workload {
         return value;
     }
 
-    /** Overwrites, removals or appended keys, and one key that comes and goes under the promise of {@code removeOnce}. */
+    /**
+     * Overwrites, removals or appended keys, and one key that comes and goes under the promise of {@code removeOnce}.
+     */
     Batch batch(MemoryStorage model) {
         Batch batch = new Batch();
         int kind = random.nextInt(5);

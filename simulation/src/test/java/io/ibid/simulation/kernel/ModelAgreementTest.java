@@ -26,8 +26,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Histories that an independent model of the design has played, in another language and by other hands: the kernel must show the same after each
- * event, and refuse and accept the same deltas. The file says at its head how it is to be read.
+ * Histories that an independent model of the design has played, in another language and by other hands: the kernel must
+ * show the same after each event, and refuse and accept the same deltas. The file says at its head how it is to be
+ * read.
  */
 class ModelAgreementTest {
     private static final String FILE = "model-histories.txt";

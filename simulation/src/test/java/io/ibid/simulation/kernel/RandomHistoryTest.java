@@ -7,8 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of three to five replicas. After every step each replica must show what the oracle says, and whoever has equal
- * vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs thirty times as many.
+ * Random histories of three to five replicas. After every step each replica must show what the oracle says, and whoever
+ * has equal vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs thirty times as
+ * many.
  */
 @Tag("slow")
 class RandomHistoryTest {

@@ -20,7 +20,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Checks two drivers against what {@link DittoRadio} promises. It needs no test framework, so it also runs in a virtual machine. */
+/**
+ * Checks two drivers against what {@link DittoRadio} promises. It needs no test framework, so it also runs in a virtual
+ * machine.
+ */
 public final class RadioContract {
     private static final int DIALS_MAX = 5;
 

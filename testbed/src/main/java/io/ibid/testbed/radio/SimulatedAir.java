@@ -7,7 +7,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A plane on which {@link SimulatedAdapter}s move, hear each other and connect. Thread-safe; its monitor guards all adapters. */
+/**
+ * A plane on which {@link SimulatedAdapter}s move, hear each other and connect. Thread-safe; its monitor guards all
+ * adapters.
+ */
 public final class SimulatedAir implements AutoCloseable {
     /**
      * @param loss the share of advertisements that are missed, of dials that fail, and of packets that are sent again

@@ -24,7 +24,10 @@ public final class Cancellation {
         return requested;
     }
 
-    /** Runs the action when the user asks, or at once if the user has asked already. A later action replaces an earlier one. */
+    /**
+     * Runs the action when the user asks, or at once if the user has asked already. A later action replaces an earlier
+     * one.
+     */
     public void whenRequested(Runnable wanted) {
         synchronized (this) {
             if (!requested) {

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the text of a cell can stand for. Import and export share these rules, so that a string comes back as it was.
  *
- * <p>An export protects a string in two ways. Quotes keep {@code "7"} from becoming a number. A leading apostrophe is needed where quotes say
- * nothing: spreadsheets run a formula also in quotes, and JSON or {@code 1,200} stands in quotes in any case.
+ * <p>An export protects a string in two ways. Quotes keep {@code "7"} from becoming a number. A leading apostrophe is
+ * needed where quotes say nothing: spreadsheets run a formula also in quotes, and JSON or {@code 1,200} stands in
+ * quotes in any case.
  */
 final class CellText {
     /** Also the full-width forms, which East Asian spreadsheets run. */
@@ -58,7 +59,10 @@ final class CellText {
                 || (!visible.isEmpty() && FORMULA_STARTS.indexOf(visible.charAt(0)) >= 0);
     }
 
-    /** Whether an import would trim the cell, give it a type, or take a character of it for the separator, unless it stands in quotes. */
+    /**
+     * Whether an import would trim the cell, give it a type, or take a character of it for the separator, unless it
+     * stands in quotes.
+     */
     static boolean needsQuotes(String cell) {
         return !cell.equals(trim(cell))
                 || isNumber(cell)
@@ -67,7 +71,10 @@ final class CellText {
                 || cell.chars().anyMatch(character -> CsvDialect.SEPARATORS.indexOf(character) >= 0);
     }
 
-    /** The cell without the blanks around it. Unlike {@link String#strip}, also removes the no-break spaces of text copied from the web. */
+    /**
+     * The cell without the blanks around it. Unlike {@link String#strip}, also removes the no-break spaces of text
+     * copied from the web.
+     */
     static String trim(String cell) {
         int start = 0;
         int end = cell.length();

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the cells of one column are read with {@code --types}. It first {@linkplain #observe observes} all cells, because one leading
- * zero makes a whole column text, and one {@code 2,5} tells what {@code 1.200} means.
+ * Decides how the cells of one column are read with {@code --types}. It first {@linkplain #observe observes} all cells,
+ * because one leading zero makes a whole column text, and one {@code 2,5} tells what {@code 1.200} means.
  */
 final class ColumnType {
     /** With a decimal comma, {@code 192.168.100.200} has the syntax of a number. */

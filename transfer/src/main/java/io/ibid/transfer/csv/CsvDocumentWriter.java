@@ -31,8 +31,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes documents as a table by RFC 4180: {@code _id} first, then the other fields by name. The columns are known only after the last
- * document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the strings.
+ * Writes documents as a table by RFC 4180: {@code _id} first, then the other fields by name. The columns are known only
+ * after the last document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the
+ * strings.
  */
 public final class CsvDocumentWriter implements DocumentWriter {
     private final Writer out;
@@ -117,7 +118,10 @@ public final class CsvDocumentWriter implements DocumentWriter {
         }
     }
 
-    /** Writes one row at a time, and tells the CSV writer which of its cells need quotes beyond those that the format demands. */
+    /**
+     * Writes one row at a time, and tells the CSV writer which of its cells need quotes beyond those that the format
+     * demands.
+     */
     private final class Row implements QuoteStrategy {
         private final boolean[] isText;
 

@@ -62,7 +62,10 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
         return count;
     }
 
-    /** With one column, widths tell nothing. A title is then a comment, or several words that only one empty line sets apart. */
+    /**
+     * With one column, widths tell nothing. A title is then a comment, or several words that only one empty line sets
+     * apart.
+     */
     private int titleRowsOfOneColumn() {
         int count = 0;
         while (count + 2 < rows.size() && !CellText.isNumber(rows.get(count + 1).firstText())) {
@@ -88,7 +91,10 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
                 && (rows.get(header).firstText().contains(" ") || isAboveEmptyLine(header));
     }
 
-    /** The most frequent width of the rows that the separator splits at all; of equally frequent ones, that of the later rows. */
+    /**
+     * The most frequent width of the rows that the separator splits at all; of equally frequent ones, that of the later
+     * rows.
+     */
     private int usualWidth() {
         Map<Integer, Integer> counts = new HashMap<>();
         int usual = 0;

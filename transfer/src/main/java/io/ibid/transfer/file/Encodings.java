@@ -12,12 +12,17 @@ final class Encodings {
     private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
     private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
 
-    /** In a Western language three accented letters seldom follow each other; in Cyrillic, Greek or Chinese such bytes make whole words. */
+    /**
+     * In a Western language three accented letters seldom follow each other; in Cyrillic, Greek or Chinese such bytes
+     * make whole words.
+     */
     private static final Pattern NOT_WESTERN = Pattern.compile("[^\\x00-\\x7F]{3}|\uFFFD");
 
     private Encodings() {}
 
-    /** The encoding that a byte order mark names, or the zero bytes of an ASCII character at the start. UTF-8 otherwise. */
+    /**
+     * The encoding that a byte order mark names, or the zero bytes of an ASCII character at the start. UTF-8 otherwise.
+     */
     static Charset ofStart(byte[] start) {
         String hex = HexFormat.of().formatHex(start, 0, Math.min(4, start.length));
         if (hex.matches("fffe0000|..000000")) {
@@ -33,7 +38,8 @@ final class Encodings {
     }
 
     /**
-     * As {@link #ofStart}, or Windows-1252 when the sample looks like Western text and none of its characters beyond ASCII is UTF-8.
+     * As {@link #ofStart}, or Windows-1252 when the sample looks like Western text and none of its characters beyond
+     * ASCII is UTF-8.
      *
      * @param isWhole false when the sample may end inside a character
      */

@@ -22,7 +22,10 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A file to import, as text that can be read several times. Undoes gzip and the encoding. A pipe is copied to a temporary file. */
+/**
+ * A file to import, as text that can be read several times. Undoes gzip and the encoding. A pipe is copied to a
+ * temporary file.
+ */
 public final class InputFile implements AutoCloseable {
     private static final String SAVE_AS_CSV = "save the sheet as CSV, and import that";
     private static final String UNPACK = "unpack it first; only gzip is read directly";
@@ -156,7 +159,10 @@ public final class InputFile implements AutoCloseable {
         }
     }
 
-    /** From now on tells the listener how many of the {@link #size} bytes a reader has read. What the listener throws ends the read. */
+    /**
+     * From now on tells the listener how many of the {@link #size} bytes a reader has read. What the listener throws
+     * ends the read.
+     */
     public void onProgress(LongConsumer listener) {
         progress = listener;
     }

@@ -6,7 +6,10 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.Count;
 
-/** Bounds the memory of one record while it is read, so that a missing bracket or a huge record is refused and does not fill the heap. */
+/**
+ * Bounds the memory of one record while it is read, so that a missing bracket or a huge record is refused and does not
+ * fill the heap.
+ */
 public final class RecordLimit {
     /** What a value costs in the heap besides its characters, roughly. */
     public static final int VALUE_BYTES = 48;

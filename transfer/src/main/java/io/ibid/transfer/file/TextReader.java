@@ -13,7 +13,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 
-/** Decodes text strictly: a byte that does not belong to the encoding is a failure that names its line. Skips a byte order mark. */
+/**
+ * Decodes text strictly: a byte that does not belong to the encoding is a failure that names its line. Skips a byte
+ * order mark.
+ */
 public final class TextReader extends Reader {
     private static final int BUFFER = 1 << 15;
 
@@ -35,7 +38,10 @@ public final class TextReader extends Reader {
         this.remedy = remedy;
     }
 
-    /** Reads UTF-8, or UTF-16 with a byte order mark. Never waits for more of the stream than the characters that are asked for. */
+    /**
+     * Reads UTF-8, or UTF-16 with a byte order mark. Never waits for more of the stream than the characters that are
+     * asked for.
+     */
     public static TextReader ofUnicode(InputStream in, String name) {
         try {
             PushbackInputStream peeking = new PushbackInputStream(in, 2);

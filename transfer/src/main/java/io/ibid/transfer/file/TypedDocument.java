@@ -58,7 +58,8 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
     }
 
     /**
-     * Joins a document with its result of {@code field_types}. Base64 strings that JSON has made of binary values become binary again.
+     * Joins a document with its result of {@code field_types}. Base64 strings that JSON has made of binary values
+     * become binary again.
      *
      * @throws IllegalArgumentException when the two do not belong together
      */

@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of an archive that {@link ArchiveWriter} has written. Verifies attachments by their ids, and that the archive is complete. */
+/**
+ * The entries of an archive that {@link ArchiveWriter} has written. Verifies attachments by their ids, and that the
+ * archive is complete.
+ */
 public final class ArchiveSource implements EntrySource {
     private static final Pattern START = Pattern.compile("\\s*\\{\\s*\"ibid_archive\"");
 
@@ -50,7 +53,10 @@ public final class ArchiveSource implements EntrySource {
         }
     }
 
-    /** Earlier releases stored collections whose names no database accepts now. They must not keep the others from being imported. */
+    /**
+     * Earlier releases stored collections whose names no database accepts now. They must not keep the others from being
+     * imported.
+     */
     private String unreserved(String name) {
         if (!name.startsWith(Names.SYSTEM)) {
             return name;

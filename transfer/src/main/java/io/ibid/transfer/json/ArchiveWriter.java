@@ -13,7 +13,9 @@ import java.io.InputStream;
 import java.io.Writer;
 import java.util.List;
 
-/** Writes an archive, the format that keeps types, attachments and indexes. docs/internals/storage.md lists its lines. */
+/**
+ * Writes an archive, the format that keeps types, attachments and indexes. docs/internals/storage.md lists its lines.
+ */
 public final class ArchiveWriter implements DocumentWriter {
     static final int VERSION = 1;
 

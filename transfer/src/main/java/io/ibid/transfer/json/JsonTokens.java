@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over the tokens of a JSON file. Accepts comments, a comma after the last element, and NaN, which people and Python write. */
+/**
+ * One pass over the tokens of a JSON file. Accepts comments, a comma after the last element, and NaN, which people and
+ * Python write.
+ */
 final class JsonTokens implements AutoCloseable {
     private final InputFile file;
     private final Warnings warnings;

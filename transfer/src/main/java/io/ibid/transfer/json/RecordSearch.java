@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records in a file that is one object: an API's response, a CouchDB dump, GeoJSON, or records under their ids. Takes one pass
- * over that object and keeps only names. Where the object may as well be a document, it stays one, with a warning. One use.
+ * Finds the records in a file that is one object: an API's response, a CouchDB dump, GeoJSON, or records under their
+ * ids. Takes one pass over that object and keeps only names. Where the object may as well be a document, it stays one,
+ * with a warning. One use.
  */
 final class RecordSearch {
     /** A list of this name holds the records, whatever stands beside it. */
@@ -112,7 +113,10 @@ final class RecordSearch {
         return tokens.next() == null;
     }
 
-    /** Passes over the current value and notes the lists of objects in it. Returns the member names if the value is an object. */
+    /**
+     * Passes over the current value and notes the lists of objects in it. Returns the member names if the value is an
+     * object.
+     */
     private Set<String> survey(RecordPath path) {
         if (tokens.isAt(JsonToken.START_OBJECT)) {
             return surveyObject(path.steps().size() < DEPTH_MAX ? path : null);

@@ -5,8 +5,9 @@ import io.ibid.core.value.Value;
 import java.util.HexFormat;
 
 /**
- * Escapes the characters that a terminal would obey instead of showing: control characters and those that turn the writing direction.
- * Every text that comes from a database, a file or a server passes through here before it is printed.
+ * Escapes the characters that a terminal would obey instead of showing: control characters and those that turn the
+ * writing direction. Every text that comes from a database, a file or a server passes through here before it is
+ * printed.
  */
 public final class Printable {
     private Printable() {}

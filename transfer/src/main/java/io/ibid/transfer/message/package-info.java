@@ -1,4 +1,7 @@
-/** What a user is told, at a terminal or over HTTP: failures, progress, readable numbers and escaped text. Nothing here prints. */
+/**
+ * What a user is told, at a terminal or over HTTP: failures, progress, readable numbers and escaped text. Nothing here
+ * prints.
+ */
 @NullMarked
 package io.ibid.transfer.message;
 

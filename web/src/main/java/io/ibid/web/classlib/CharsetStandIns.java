@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.charset.UnsupportedCharsetException;
 import java.util.Arrays;
 
-/** UTF-8, Latin-1 and ASCII. TeaVM's UTF-8 breaks a surrogate pair that straddles the end of its buffer, and accepts overlong forms. */
+/**
+ * UTF-8, Latin-1 and ASCII. TeaVM's UTF-8 breaks a surrogate pair that straddles the end of its buffer, and accepts
+ * overlong forms.
+ */
 public final class CharsetStandIns {
     private static final char REPLACEMENT = 0xfffd;
 

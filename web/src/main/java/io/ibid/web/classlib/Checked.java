@@ -2,7 +2,10 @@ package io.ibid.web.classlib;
 
 import org.teavm.jso.JSBody;
 
-/** Java's rules for the instructions that trap in Wasm, or that TeaVM gets wrong. A division of the least number by -1 traps too. */
+/**
+ * Java's rules for the instructions that trap in Wasm, or that TeaVM gets wrong. A division of the least number by -1
+ * traps too.
+ */
 public final class Checked {
     private Checked() {}
 
@@ -26,7 +29,10 @@ public final class Checked {
         return dividend % divisor;
     }
 
-    /** TeaVM subtracts a rounded product, so {@code 1.0 % 0.1} would be 0. JavaScript's remainder is exact, as Java's is. */
+    /**
+     * TeaVM subtracts a rounded product, so {@code 1.0 % 0.1} would be 0. JavaScript's remainder is exact, as Java's
+     * is.
+     */
     @JSBody(
             params = {"dividend", "divisor"},
             script = "return dividend % divisor;")

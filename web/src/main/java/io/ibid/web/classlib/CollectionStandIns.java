@@ -109,7 +109,10 @@ public final class CollectionStandIns {
         return map.keySet();
     }
 
-    /** TeaVM's tables use only the low bits of a hash, which are zero for floats such as 2.5, and their buckets are lists. */
+    /**
+     * TeaVM's tables use only the low bits of a hash, which are zero for floats such as 2.5, and their buckets are
+     * lists.
+     */
     static int spreadHash(@Nullable Object key) {
         int hash = Objects.hashCode(key);
         int mixed = (hash ^ hash >>> 16) * 0x9e3779b9;
@@ -143,7 +146,10 @@ public final class CollectionStandIns {
         return wasPresent;
     }
 
-    /** TeaVM computes each successor before it is asked for, so it also applies the function to the element that ends the stream. */
+    /**
+     * TeaVM computes each successor before it is asked for, so it also applies the function to the element that ends
+     * the stream.
+     */
     @StaticOf(Stream.class)
     public static <T> Stream<T> iterate(T first, UnaryOperator<T> successor) {
         return Stream.generate(new Supplier<T>() {

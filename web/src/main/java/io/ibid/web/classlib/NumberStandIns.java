@@ -12,7 +12,10 @@ import org.teavm.jso.JSBody;
 public final class NumberStandIns {
     private NumberStandIns() {}
 
-    /** TeaVM's digits can name the neighbouring number. JavaScript's are the shortest that give the number back, as the JDK's are. */
+    /**
+     * TeaVM's digits can name the neighbouring number. JavaScript's are the shortest that give the number back, as the
+     * JDK's are.
+     */
     @StaticOf(Double.class)
     @JSBody(params = "number", script = """
             if (number === 0) return Object.is(number, -0) ? '-0.0' : '0.0';
@@ -42,7 +45,9 @@ public final class NumberStandIns {
         return (Math.abs(number) + 0x1p52 - 0x1p52) * (number < 0 ? -1 : 1);
     }
 
-    /** TeaVM's parser can miss the nearest number, and reads the smallest as 0. Hexadecimal floats are not supported. */
+    /**
+     * TeaVM's parser can miss the nearest number, and reads the smallest as 0. Hexadecimal floats are not supported.
+     */
     @StaticOf(Double.class)
     public static double parseDouble(String text) {
         double number = parseDecimal(text.trim());

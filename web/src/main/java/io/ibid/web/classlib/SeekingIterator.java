@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds each element from the one before, so the collection may change in between. It looks one element ahead, as a skip list's does. */
+/**
+ * Finds each element from the one before, so the collection may change in between. It looks one element ahead, as a
+ * skip list's does.
+ */
 public final class SeekingIterator<E> implements Iterator<E> {
     private final Function<E, @Nullable E> successor;
     private final Consumer<E> removal;

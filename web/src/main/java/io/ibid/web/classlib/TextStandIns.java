@@ -13,7 +13,10 @@ import org.teavm.jso.JSBody;
 public final class TextStandIns {
     private TextStandIns() {}
 
-    /** TeaVM lacks the special cases, such as ß and the final sigma. The overloads with a locale come here too, as if it were the root. */
+    /**
+     * TeaVM lacks the special cases, such as ß and the final sigma. The overloads with a locale come here too, as if it
+     * were the root.
+     */
     public static String toUpperCase(String text) {
         return isAscii(text) ? shift(text, 'a', 'A') : upperInJavaScript(text);
     }

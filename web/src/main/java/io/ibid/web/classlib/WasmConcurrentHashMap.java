@@ -13,7 +13,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A hash map that may change during an iteration, which runs over a copy. TeaVM's throws then, and stores the null that should remove a key. */
+/**
+ * A hash map that may change during an iteration, which runs over a copy. TeaVM's throws then, and stores the null that
+ * should remove a key.
+ */
 public final class WasmConcurrentHashMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
     private final Map<K, V> map;
 

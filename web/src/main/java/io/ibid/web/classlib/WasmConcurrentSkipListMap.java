@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** A sorted map that may change during an iteration of its entries, keys or values. Its descending view and its ranges may not. */
+/**
+ * A sorted map that may change during an iteration of its entries, keys or values. Its descending view and its ranges
+ * may not.
+ */
 public final class WasmConcurrentSkipListMap<K, V> extends TreeMap<K, V> {
     /** Derives the keys and the values from our entries. */
     private final Map<K, V> view = new AbstractMap<>() {

@@ -6,7 +6,10 @@ import java.util.Objects;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
-/** SHA-256 (FIPS 180-4). WebCrypto's is asynchronous, and the core hashes a few bytes at a time in the middle of a commit. */
+/**
+ * SHA-256 (FIPS 180-4). WebCrypto's is asynchronous, and the core hashes a few bytes at a time in the middle of a
+ * commit.
+ */
 public final class WasmMessageDigest implements Cloneable {
     private static final int BLOCK_BYTES = 64;
     private static final int[] INITIAL_STATE = fractionsOfPrimes(8, Math::sqrt);

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time zones of the JDK that built the Wasm. TeaVM's own table starts some summer times a week early.
  *
- * <p>The table has a line for each set of rules: the names between spaces, a tab, and numbers. It leaves out which offset is the standard one.
+ * <p>The table has a line for each set of rules: the names between spaces, a tab, and numbers. It leaves out which
+ * offset is the standard one.
  */
 public final class ZoneStandIns {
     private static final Map<String, ZoneRules> PARSED = new HashMap<>();

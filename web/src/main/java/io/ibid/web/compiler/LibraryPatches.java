@@ -107,7 +107,9 @@ final class LibraryPatches {
                         check, null, arraycopy.variableAt(2), arraycopy.variableAt(4), arraycopy.variableAt(5)));
     }
 
-    /** After a removal the iterator of a range overlooks its end, so clearing a range would clear all that follows it. */
+    /**
+     * After a removal the iterator of a range overlooks its end, so clearing a range would clear all that follows it.
+     */
     private static void checkEndAfterRemoval(ClassHolder iterator) {
         Program remove = method(iterator, "remove").getProgram();
         for (Instruction instruction : Instructions.of(remove)) {

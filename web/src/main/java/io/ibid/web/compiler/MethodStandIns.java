@@ -35,8 +35,9 @@ import org.teavm.model.emit.ProgramEmitter;
 import org.teavm.model.emit.ValueEmitter;
 
 /**
- * Makes methods of the class library forward to our static methods. A stand-in replaces TeaVM's method, and a backport for Android is
- * used where TeaVM has none. The callee changes and not the call, so that method references and the library's own calls follow too.
+ * Makes methods of the class library forward to our static methods. A stand-in replaces TeaVM's method, and a backport
+ * for Android is used where TeaVM has none. The callee changes and not the call, so that method references and the
+ * library's own calls follow too.
  */
 final class MethodStandIns {
     private static final List<Class<?>> BACKPORTS = List.of(

@@ -12,8 +12,9 @@ import org.teavm.model.instructions.NullCheckInstruction;
 import org.teavm.model.util.InstructionVariableMapper;
 
 /**
- * Removes the phis that only merge a value with its own null-checked copies. TeaVM leaves one in every loop for each reference that the
- * loop uses. The optimizer of Node 22 can cycle for ever on their types, and the process then never exits.
+ * Removes the phis that only merge a value with its own null-checked copies. TeaVM leaves one in every loop for each
+ * reference that the loop uses. The optimizer of Node 22 can cycle for ever on their types, and the process then never
+ * exits.
  */
 final class NullCheckPhis {
     /** Leads from a checked copy, or from a removed phi, towards the original value. */

@@ -41,7 +41,10 @@ final class Problems {
         }
     }
 
-    /** Threads and dates compile, but need imports that our loader leaves out. It builds some names from a type or an arity. */
+    /**
+     * Threads and dates compile, but need imports that our loader leaves out. It builds some names from a type or an
+     * arity.
+     */
     static void requireImports(WasmModule module, String loader) {
         Set<String> words = new HashSet<>(List.of(loader.split("\\W+")));
         for (WasmFunction function : module.functions) {

@@ -10,7 +10,9 @@ import org.teavm.model.instructions.BinaryInstruction;
 import org.teavm.model.instructions.IntegerConstantInstruction;
 import org.teavm.model.instructions.NumericOperandType;
 
-/** Corrects the methods that TeaVM generates for records. Its {@code equals} takes 0.0 for -0.0, and no NaN for itself. */
+/**
+ * Corrects the methods that TeaVM generates for records. Its {@code equals} takes 0.0 for -0.0, and no NaN for itself.
+ */
 final class RecordMethods extends ObjectMethodsSubstitutor {
     static final MethodReference BOOTSTRAP = MethodReference.parse(
             "java.lang.runtime.ObjectMethods.bootstrap(Ljava/lang/invoke/MethodHandles$Lookup;"

@@ -13,8 +13,8 @@ import org.teavm.model.ElementModifier;
 import org.teavm.model.MethodHolder;
 
 /**
- * Moves the scripts of {@link JSBody} into the loader. TeaVM would build them with {@code new Function} at run time, which a content
- * security policy forbids. The Wasm keeps only the name of each script.
+ * Moves the scripts of {@link JSBody} into the loader. TeaVM would build them with {@code new Function} at run time,
+ * which a content security policy forbids. The Wasm keeps only the name of each script.
  */
 final class Scripts {
     private final Map<String, String> functions = new LinkedHashMap<>();

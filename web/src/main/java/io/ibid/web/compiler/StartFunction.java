@@ -9,7 +9,8 @@ import org.teavm.backend.wasm.model.instruction.WasmInstructionList;
 import org.teavm.backend.wasm.model.instruction.WasmTypeInference;
 
 /**
- * Splits the function that sets up all classes and strings. In one piece, V8 turns it into more than 8 MB of machine code at every start.
+ * Splits the function that sets up all classes and strings. In one piece, V8 turns it into more than 8 MB of machine
+ * code at every start.
  */
 final class StartFunction {
     private static final int PART_INSTRUCTIONS = 2000;

@@ -13,7 +13,10 @@ import org.teavm.model.instructions.InitClassInstruction;
 import org.teavm.model.transformation.ClassInitInsertion;
 import org.teavm.vm.TeaVMTargetController;
 
-/** TeaVM's Wasm GC back end, with its checks of nulls, bounds and casts, and with the class initializations that its optimizer drops. */
+/**
+ * TeaVM's Wasm GC back end, with its checks of nulls, bounds and casts, and with the class initializations that its
+ * optimizer drops.
+ */
 // TeaVM finds its plug-ins by the interfaces that the class itself declares.
 final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
     private @Nullable WasmModule module;
@@ -36,8 +39,8 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
     }
 
     /**
-     * The optimizer takes a type for initialized after any call of one of its methods. That is wrong for an interface, and in a handler
-     * of an exception that came before the call. A static field would then be read as null.
+     * The optimizer takes a type for initialized after any call of one of its methods. That is wrong for an interface,
+     * and in a handler of an exception that came before the call. A static field would then be read as null.
      */
     @Override
     public void afterOptimizations(Program program, MethodReader method) {

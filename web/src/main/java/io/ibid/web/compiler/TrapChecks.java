@@ -18,7 +18,10 @@ import org.teavm.model.instructions.LongConstantInstruction;
 import org.teavm.model.instructions.NegateInstruction;
 import org.teavm.model.instructions.NumericOperandType;
 
-/** Routes through {@link Checked} the instructions that TeaVM computes wrongly or lets trap. No handler runs after a trap. */
+/**
+ * Routes through {@link Checked} the instructions that TeaVM computes wrongly or lets trap. No handler runs after a
+ * trap.
+ */
 final class TrapChecks {
     private static final MethodReference LENGTH =
             new MethodReference(Checked.class, "arrayLength", int.class, void.class);

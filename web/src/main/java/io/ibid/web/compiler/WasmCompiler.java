@@ -23,13 +23,19 @@ import org.teavm.vm.TeaVM;
 import org.teavm.vm.TeaVMBuilder;
 import org.teavm.vm.TeaVMOptimizationLevel;
 
-/** Writes {@code ibid.wasm} and its loader {@code runtime.js}, and fails if reachable code calls anything that is missing. */
+/**
+ * Writes {@code ibid.wasm} and its loader {@code runtime.js}, and fails if reachable code calls anything that is
+ * missing.
+ */
 public final class WasmCompiler {
     private static final String WASM = "ibid.wasm";
 
     private WasmCompiler() {}
 
-    /** Arguments: the main class and the output folder. Compiles from its own class path, unless that is the same as last time. */
+    /**
+     * Arguments: the main class and the output folder. Compiles from its own class path, unless that is the same as
+     * last time.
+     */
     public static void main(String[] arguments) throws IOException {
         List<File> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(File::new)

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Lets a page's connection request handler approve each connection. Of several pages, the last to set a handler decides. */
+/**
+ * Lets a page's connection request handler approve each connection. Of several pages, the last to set a handler
+ * decides.
+ */
 public final class ConnectionRequests {
     private final Loop loop;
     private final ConnectionGate gate;

@@ -9,7 +9,10 @@ import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.sync.PresenceJson;
 import io.ibid.web.engine.Calls;
 
-/** Introduces this device, and mirrors the presence graph. The name and the metadata are those that any page has set last. */
+/**
+ * Introduces this device, and mirrors the presence graph. The name and the metadata are those that any page has set
+ * last.
+ */
 final class PresenceCalls {
     private final Database database;
     private final String os;

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes in new attachments. A page opens a watch, sends the chunks as requests, and finishes. The watch then pins the content until it is
- * cancelled. A new leader lacks the earlier chunks: it replies with null, and the page starts over.
+ * Takes in new attachments. A page opens a watch, sends the chunks as requests, and finishes. The watch then pins the
+ * content until it is cancelled. A new leader lacks the earlier chunks: it replies with null, and the page starts over.
  */
 final class Uploads {
     private record Receiving(Call watch, Upload upload) {}

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * The durable log of a {@link Volume}'s names and page lists. Each change is flushed to one copy and then to the other. So a power cut tears at
- * most one, and either alone has every acknowledged change.
+ * The durable log of a {@link Volume}'s names and page lists. Each change is flushed to one copy and then to the other.
+ * So a power cut tears at most one, and either alone has every acknowledged change.
  */
 final class Catalog {
     private static final Logger LOG = Logs.of(Catalog.class);
@@ -28,7 +28,10 @@ final class Catalog {
         this.snapshot = snapshot;
     }
 
-    /** Returns the snapshot and the changes of the newer copy, or what remains of both. {@link #repair} must follow once they are applied. */
+    /**
+     * Returns the snapshot and the changes of the newer copy, or what remains of both. {@link #repair} must follow once
+     * they are applied.
+     */
     List<ByteReader> read(boolean wasUsed) throws IOException {
         List<ByteReader> ofA = a.read(path);
         List<ByteReader> ofB = b.read(path);

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the {@link Catalog}: a frame with a snapshot, frames with changes, and zeros. A frame is its length, its CRC-32C, a rising sequence
- * number and its content. The first content begins with the format and the length of the file, so that truncation cannot pass for an older state.
+ * One file of the {@link Catalog}: a frame with a snapshot, frames with changes, and zeros. A frame is its length, its
+ * CRC-32C, a rising sequence number and its content. The first content begins with the format and the length of the
+ * file, so that truncation cannot pass for an older state.
  */
 final class CatalogCopy {
     private static final int FORMAT = 1;

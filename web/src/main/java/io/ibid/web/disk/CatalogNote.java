@@ -4,8 +4,8 @@ import io.ibid.core.platform.Hex;
 import java.util.List;
 
 /**
- * A few bytes that lie in both copies of the catalog, and in no page. They are spelled out in the name of an empty file, which earlier releases
- * ignore.
+ * A few bytes that lie in both copies of the catalog, and in no page. They are spelled out in the name of an empty
+ * file, which earlier releases ignore.
  */
 final class CatalogNote {
     private final Volume volume;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The intact frames of a {@link Catalog} whose copies are both damaged. A change states the whole page list of each file that it names, so it
- * is of use even if earlier ones are lost.
+ * The intact frames of a {@link Catalog} whose copies are both damaged. A change states the whole page list of each
+ * file that it names, so it is of use even if earlier ones are lost.
  */
 final class CatalogRemains {
     private final TreeMap<Long, ByteReader> bySequence = new TreeMap<>();

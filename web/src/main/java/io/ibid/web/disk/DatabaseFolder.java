@@ -85,7 +85,10 @@ public final class DatabaseFolder implements AutoCloseable {
         }
     }
 
-    /** Lets the database salvage its store, and reject writes that would take the space that removals need. A full disk ends the grace of attachments. */
+    /**
+     * Lets the database salvage its store, and reject writes that would take the space that removals need. A full disk
+     * ends the grace of attachments.
+     */
     public void watch(Database database) {
         keys.repair();
         database.salvageWith(store.salvaging);

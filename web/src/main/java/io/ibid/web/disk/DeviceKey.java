@@ -6,7 +6,10 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
 
-/** The P-256 key pair that names this device. The public point is stored too, because deriving it would delay each opening. */
+/**
+ * The P-256 key pair that names this device. The public point is stored too, because deriving it would delay each
+ * opening.
+ */
 public final class DeviceKey implements Signatures {
     private final HostCrypto crypto;
     private final byte[] privateKey;

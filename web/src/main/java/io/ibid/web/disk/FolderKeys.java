@@ -13,7 +13,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** What a volume needs before its store opens: the database's id, the data key and the device key. Each lies in a page and in the catalog. */
+/**
+ * What a volume needs before its store opens: the database's id, the data key and the device key. Each lies in a page
+ * and in the catalog.
+ */
 final class FolderKeys {
     private static final Logger LOG = Logs.of(FolderKeys.class);
     private static final String ID = "database_id";

@@ -6,9 +6,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reveals pages and a catalog that are of different ages, as after a partial restore. Each is intact by itself, so the store might take them for an
- * older state. A page and a {@link CatalogNote} therefore count the commits that flush pages anyway. The page is written first, and so is ahead
- * by one at most.
+ * Reveals pages and a catalog that are of different ages, as after a partial restore. Each is intact by itself, so the
+ * store might take them for an older state. A page and a {@link CatalogNote} therefore count the commits that flush
+ * pages anyway. The page is written first, and so is ahead by one at most.
  */
 final class Generation {
     private static final String FILE = "generation";

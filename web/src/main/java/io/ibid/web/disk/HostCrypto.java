@@ -2,7 +2,10 @@ package io.ibid.web.disk;
 
 import io.ibid.peer.encryption.CipherProvider;
 
-/** The host's cryptography. Signatures are ECDSA on P-256 with SHA-256, and a private key is a big-endian number of 32 bytes. */
+/**
+ * The host's cryptography. Signatures are ECDSA on P-256 with SHA-256, and a private key is a big-endian number of 32
+ * bytes.
+ */
 public interface HostCrypto extends CipherProvider {
     byte[] newPrivateKey();
 

@@ -2,11 +2,16 @@ package io.ibid.web.disk;
 
 import java.io.IOException;
 
-/** An open file of the host. A power cut may keep any of the sectors that were written since the last {@link #flush}. */
+/**
+ * An open file of the host. A power cut may keep any of the sectors that were written since the last {@link #flush}.
+ */
 public interface HostFile {
     long length() throws IOException;
 
-    /** Truncates the file, or appends zeros and allocates their space. Returns false, and changes nothing, if the disk or the quota is full. */
+    /**
+     * Truncates the file, or appends zeros and allocates their space. Returns false, and changes nothing, if the disk
+     * or the quota is full.
+     */
     boolean resize(long length) throws IOException;
 
     /** The range lies within the file. */

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** The content of one file in a {@link Volume}: a length and a list of pages. It lives while it has a name or is open. */
+/**
+ * The content of one file in a {@link Volume}: a length and a list of pages. It lives while it has a name or is open.
+ */
 final class Inode {
     /** Null for a temporary or a deleted file. */
     @Nullable
@@ -17,7 +19,10 @@ final class Inode {
 
     int openCount;
 
-    /** A failed flush may have dropped the file's writes. Its next force reports that, and the one after it starts afresh. */
+    /**
+     * A failed flush may have dropped the file's writes. Its next force reports that, and the one after it starts
+     * afresh.
+     */
     enum FlushFailure {
         NONE,
         UNREPORTED,

@@ -3,7 +3,10 @@ package io.ibid.web.disk;
 import io.ibid.core.env.Timers;
 import org.jspecify.annotations.Nullable;
 
-/** Empties a long journal when commits pause. A reload does not close the database, so the next page would replay it before its first result. */
+/**
+ * Empties a long journal when commits pause. A reload does not close the database, so the next page would replay it
+ * before its first result.
+ */
 final class JournalTrimmer {
     private static final long PAUSE_MS = 500;
     private static final long JOURNAL_BYTES_MAX = 512 << 10;

@@ -14,10 +14,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Any number of named files within three files of the host. OPFS creates, opens and deletes files only asynchronously, and cannot make a name
- * durable. Here these operations are synchronous, and opening takes three handles however much is stored.
+ * Any number of named files within three files of the host. OPFS creates, opens and deletes files only asynchronously,
+ * and cannot make a name durable. Here these operations are synchronous, and opening takes three handles however much
+ * is stored.
  *
- * <p>Contents lie in {@link Pages}, and the {@link Catalog} lists the pages of each name. Two rules make a power cut safe:
+ * <p>Contents lie in {@link Pages}, and the {@link Catalog} lists the pages of each name. Two rules make a power cut
+ * safe:
  *
  * <ol>
  *   <li>Pages are flushed before the catalog lists them.
@@ -26,8 +28,8 @@ import java.util.Set;
  *
  * Overwriting a file, as the journal does for a commit, leaves the catalog alone and so takes a single flush.
  *
- * <p>A damaged volume opens with the files that it can still name, and with zeros for missing pages. It notes that durably before it repairs
- * anything, and the salvage of the store then finds out what is lost.
+ * <p>A damaged volume opens with the files that it can still name, and with zeros for missing pages. It notes that
+ * durably before it repairs anything, and the salvage of the store then finds out what is lost.
  */
 final class Volume {
     private static final int DELETED = 0;
@@ -93,7 +95,9 @@ final class Volume {
         }
     }
 
-    /** Returns the pages that files own. If two list the same page, the catalog has lost the deletion of the older one. */
+    /**
+     * Returns the pages that files own. If two list the same page, the catalog has lost the deletion of the older one.
+     */
     private BitSet claimPages() {
         BitSet used = new BitSet();
         List<String> names = names("");

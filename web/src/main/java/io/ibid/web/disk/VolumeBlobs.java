@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Attachment content as one file of the volume for each blob: {@code NAME} when it is finished, and {@code NAME.fetch} during a download. */
+/**
+ * Attachment content as one file of the volume for each blob: {@code NAME} when it is finished, and {@code NAME.fetch}
+ * during a download.
+ */
 final class VolumeBlobs implements BlobFiles {
     private static final Logger LOG = Logs.of(VolumeBlobs.class);
     static final String PREFIX = "blobs/";

@@ -6,14 +6,18 @@ import io.ibid.core.error.IbidException;
 import java.io.IOException;
 import org.slf4j.Logger;
 
-/** The first step of deleting a database. The host then removes the files one by one, and a crash between them leaves an empty database. */
+/**
+ * The first step of deleting a database. The host then removes the files one by one, and a crash between them leaves an
+ * empty database.
+ */
 public final class VolumeDeletion {
     private static final Logger LOG = Logs.of(VolumeDeletion.class);
 
     private VolumeDeletion() {}
 
     /**
-     * Empties the volume in one commit, which needs no key and no free space. Files that cannot be read or written stay as they are.
+     * Empties the volume in one commit, which needs no key and no free space. Files that cannot be read or written stay
+     * as they are.
      *
      * @throws IbidException {@code store/backend} if they hold another database
      */

@@ -9,8 +9,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disposable storage in a volume, which is created at its first use. Staged changes must leave the reserve alone. A transaction may spill into
- * the reserve, because it may be an eviction. So it has a second storage, which is deleted as a whole: removing its keys would need more space.
+ * Disposable storage in a volume, which is created at its first use. Staged changes must leave the reserve alone. A
+ * transaction may spill into the reserve, because it may be an eviction. So it has a second storage, which is deleted
+ * as a whole: removing its keys would need more space.
  */
 final class VolumeScratch implements Storage {
     private final VolumeSpace space;

@@ -9,13 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides the size of a {@link Volume}. It keeps a reserve allocated, so that EVICT works after anybody has used up the quota. Soon after a file is
- * deleted, it closes the gap, returns the surplus to the host, and overwrites the rest, so that erased data leaves the files.
+ * Decides the size of a {@link Volume}. It keeps a reserve allocated, so that EVICT works after anybody has used up the
+ * quota. Soon after a file is deleted, it closes the gap, returns the surplus to the host, and overwrites the rest, so
+ * that erased data leaves the files.
  */
 final class VolumeSpace implements DiskReserve.Disk {
     private static final Logger LOG = Logs.of(VolumeSpace.class);
 
-    /** Between these bounds the reserve is twice the store: removing tiny documents writes as much as they take, and so does the merge after it. */
+    /**
+     * Between these bounds the reserve is twice the store: removing tiny documents writes as much as they take, and so
+     * does the merge after it.
+     */
     private static final long RESERVE_BYTES_MIN = 1 << 20;
 
     private static final long RESERVE_BYTES_MAX = 32 << 20;
@@ -47,7 +51,9 @@ final class VolumeSpace implements DiskReserve.Disk {
         this.deleteAttachments = deleteAttachments;
     }
 
-    /** On a nearly full disk, frees what was evicted. The next write may be another eviction, which asks for no space. */
+    /**
+     * On a nearly full disk, frees what was evicted. The next write may be another eviction, which asks for no space.
+     */
     void onEviction() {
         try {
             if (!volume.reserve(reserveBytes() + Pages.offset(Pages.GROWTH_PAGES))) {

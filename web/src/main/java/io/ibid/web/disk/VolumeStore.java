@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The sorted files of a volume. They are salvaged if they are damaged, and also if the volume is, because they may then only look whole. */
+/**
+ * The sorted files of a volume. They are salvaged if they are damaged, and also if the volume is, because they may then
+ * only look whole.
+ */
 final class VolumeStore implements StoreFiles {
     private static final Logger LOG = Logs.of(VolumeStore.class);
 

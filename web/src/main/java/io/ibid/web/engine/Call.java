@@ -5,8 +5,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 
 /**
- * One call of a page. A request ends with {@link #reply} or {@link #fail}. A watch has events, until it fails or is cancelled. Whatever is sent
- * after the end is dropped.
+ * One call of a page. A request ends with {@link #reply} or {@link #fail}. A watch has events, until it fails or is
+ * cancelled. Whatever is sent after the end is dropped.
  */
 public interface Call {
     /** Names the page's connection. It stays the same when the leader changes. */
@@ -19,12 +19,17 @@ public interface Call {
 
     void reply(Value result);
 
-    /** The page gets the code and message of an {@link IbidException}, and the code {@code internal} for anything else. */
+    /**
+     * The page gets the code and message of an {@link IbidException}, and the code {@code internal} for anything else.
+     */
     void fail(Throwable cause);
 
     void emit(Value event);
 
-    /** Adds an action for when the page cancels the call, its client disconnects or the database closes. Runs it at once if that has happened. */
+    /**
+     * Adds an action for when the page cancels the call, its client disconnects or the database closes. Runs it at once
+     * if that has happened.
+     */
     void onCancel(Runnable action);
 
     /** A required argument. */

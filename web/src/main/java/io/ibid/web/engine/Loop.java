@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The task queue, timers, clock and randomness of a worker. Offloaded work is a task too, because there is no second thread. The loop runs in
- * short turns, between which the host delivers messages.
+ * The task queue, timers, clock and randomness of a worker. Offloaded work is a task too, because there is no second
+ * thread. The loop runs in short turns, between which the host delivers messages.
  */
 public final class Loop implements Clock, Timers, Offload, Randomness, Executor {
     /** A turn starts no task after this time, and an fsync waits this long at most for further writes. */

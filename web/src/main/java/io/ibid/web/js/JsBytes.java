@@ -7,7 +7,10 @@ import org.teavm.jso.JSObject;
 import org.teavm.jso.typedarrays.Uint8Array;
 import org.teavm.runtime.heap.Heap;
 
-/** Copies bytes between Java and JavaScript. Neither can see the other's arrays, so they pass through a buffer in the linear memory. */
+/**
+ * Copies bytes between Java and JavaScript. Neither can see the other's arrays, so they pass through a buffer in the
+ * linear memory.
+ */
 public final class JsBytes {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Address BUFFER = Heap.alloc(BUFFER_BYTES);

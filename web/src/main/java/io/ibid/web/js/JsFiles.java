@@ -11,7 +11,10 @@ import org.teavm.jso.JSObject;
 import org.teavm.jso.JSProperty;
 import org.teavm.jso.typedarrays.Uint8Array;
 
-/** Binds {@code host.files}, which {@code worker/files.ts} defines. Its methods throw nothing: they return a negative number or null, and keep the error. */
+/**
+ * Binds {@code host.files}, which {@code worker/files.ts} defines. Its methods throw nothing: they return a negative
+ * number or null, and keep the error.
+ */
 public final class JsFiles implements HostFiles, Residence {
     /** Limits the copy that crosses into JavaScript. */
     private static final int TRANSFER_BYTES = 1 << 20;

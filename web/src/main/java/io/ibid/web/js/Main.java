@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 import org.teavm.jso.typedarrays.Uint8Array;
 
-/** The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order. */
+/**
+ * The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order.
+ */
 public final class Main {
     private record Running(Calls calls, Engine engine) {}
 

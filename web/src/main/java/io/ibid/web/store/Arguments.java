@@ -4,7 +4,9 @@ import io.ibid.core.value.Value;
 import io.ibid.web.engine.Call;
 import io.ibid.web.engine.Calls;
 
-/** The arguments of a statement. The page encodes them when the app makes the call, and sends the bytes as {@code args}. */
+/**
+ * The arguments of a statement. The page encodes them when the app makes the call, and sends the bytes as {@code args}.
+ */
 public final class Arguments {
     private Arguments() {}
 

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Makes the statements of one client take effect in the order of their calls, although the app awaits none. Consecutive writes run together,
- * because the write lock keeps their order, and so share an fsync. Anything else waits until the writes before it are published.
+ * Makes the statements of one client take effect in the order of their calls, although the app awaits none. Consecutive
+ * writes run together, because the write lock keeps their order, and so share an fsync. Anything else waits until the
+ * writes before it are published.
  */
 final class CallOrder {
     /** How a call relates to its neighbours. */
@@ -52,7 +53,10 @@ final class CallOrder {
         advance(call.client());
     }
 
-    /** A read from inside a transaction's callback does not queue, because the writes before it may wait for that transaction. */
+    /**
+     * A read from inside a transaction's callback does not queue, because the writes before it may wait for that
+     * transaction.
+     */
     void read(Call call, Runnable read) {
         if (call.flag("isNested") || !hasCalls(call.client())) {
             read.run();

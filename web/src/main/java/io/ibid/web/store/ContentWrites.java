@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the contents of attachments without waiting for a page's transaction, whose callback may be waiting for them. Each write queues for the
- * lock as usual. If a transaction holds the lock first, the write overtakes that, and leaves an empty write in the queue.
+ * Stores the contents of attachments without waiting for a page's transaction, whose callback may be waiting for them.
+ * Each write queues for the lock as usual. If a transaction holds the lock first, the write overtakes that, and leaves
+ * an empty write in the queue.
  */
 final class ContentWrites implements Writer {
     private final Database database;

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one statement that creates or drops indexes. The statement expects a {@link Schema} that blocks, which the loop cannot. So a first pass
- * only collects the steps. If one of them then fails, a second pass throws that failure where the statement expects it.
+ * Runs one statement that creates or drops indexes. The statement expects a {@link Schema} that blocks, which the loop
+ * cannot. So a first pass only collects the steps. If one of them then fails, a second pass throws that failure where
+ * the statement expects it.
  */
 final class IndexChanges implements Schema {
     /** @param shape null for a drop */
@@ -38,7 +39,10 @@ final class IndexChanges implements Schema {
         this.request = request;
     }
 
-    /** @param done is called once the indexes are built. Its argument gives the statement's result, or throws its failure */
+    /**
+     * @param done is called once the indexes are built. Its argument gives the statement's result, or throws its
+     *     failure
+     */
     void run(StatementRun run, Consumer<Supplier<Result>> done) {
         Result planned = run.changeIndexes(this);
         runSteps(() -> done.accept(() -> failures.isEmpty() ? planned : run.changeIndexes(this)));

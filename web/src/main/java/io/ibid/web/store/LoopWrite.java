@@ -9,11 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The write of one statement, as a task of the loop. Unlike {@link WritePath#submit}, it is subject to the disk quota. */
+/**
+ * The write of one statement, as a task of the loop. Unlike {@link WritePath#submit}, it is subject to the disk quota.
+ */
 public record LoopWrite(WritePath path, Loop loop, Decision decision, Runnable onPerformed, Consumer<Decided> onDone)
         implements Write {
 
-    /** Queues for the write lock. {@code onPerformed} runs after each write of this lock holder, before the next is decided. */
+    /**
+     * Queues for the write lock. {@code onPerformed} runs after each write of this lock holder, before the next is
+     * decided.
+     */
     public void submit() {
         path.request(this);
     }

@@ -17,7 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The observers of pages. Each sends a {@link ResultPatch}, and then nothing until its page asks for more, so a slow page skips states. */
+/**
+ * The observers of pages. Each sends a {@link ResultPatch}, and then nothing until its page asks for more, so a slow
+ * page skips states.
+ */
 final class Observers {
     private record Key(String client, long watch) {}
 
@@ -63,7 +66,10 @@ final class Observers {
         /** The size of the result that {@link #differ} holds. The page drops its own when a patch builds on 0 rows. */
         private int lastSize;
 
-        /** An observer rests for as long as its last result took, so that a slow query leaves half of the thread to writes and sync. */
+        /**
+         * An observer rests for as long as its last result took, so that a slow query leaves half of the thread to
+         * writes and sync.
+         */
         private long restsUntilMs;
 
         Sender(Call call) {

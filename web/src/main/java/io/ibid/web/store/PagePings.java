@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects a page whose thread hangs, as in a dialog, a debugger or an endless loop. A page cannot send heartbeats instead, because browsers
- * throttle the timers of hidden tabs. Intervals are counted and not timed, so that a long task of the engine is not blamed on the page.
+ * Detects a page whose thread hangs, as in a dialog, a debugger or an endless loop. A page cannot send heartbeats
+ * instead, because browsers throttle the timers of hidden tabs. Intervals are counted and not timed, so that a long
+ * task of the engine is not blamed on the page.
  */
 final class PagePings {
     static final long INTERVAL_MS = 1_000;

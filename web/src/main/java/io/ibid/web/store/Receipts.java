@@ -19,16 +19,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies to writes that their clients may not have received. A client sends an unanswered request again to the next leader, and its
- * receipt keeps it from running twice.
+ * The replies to writes that their clients may not have received. A client sends an unanswered request again to the
+ * next leader, and its receipt keeps it from running twice.
  *
- * <p>A client numbers its requests ({@code sequence}), and reports below which number it has all replies ({@code settled}). A receipt is stored
- * in the batch of its write. A write that fails or changes nothing has no batch, and may run again until its client commits another. So its
- * receipt is stored with that one.
+ * <p>A client numbers its requests ({@code sequence}), and reports below which number it has all replies
+ * ({@code settled}). A receipt is stored in the batch of its write. A write that fails or changes nothing has no batch,
+ * and may run again until its client commits another. So its receipt is stored with that one.
  *
- * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old receipts expire, and leave a <i>horizon</i>: the latest
- * {@code sentAt} of their requests. A retry without a receipt runs only if it is beyond the horizon. All copies of a request have the same
- * {@code sentAt}, so this is safe with any clock.
+ * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old receipts expire, and leave a
+ * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a receipt runs only if it is beyond the
+ * horizon. All copies of a request have the same {@code sentAt}, so this is safe with any clock.
  */
 final class Receipts {
     static final String NAMESPACE = "web.receipts";

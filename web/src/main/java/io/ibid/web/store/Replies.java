@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes results for pages. Rows travel in parts, each a message of its own, so that no task of a page is long. A part is a byte string of
- * rows, each as four bytes of length and its CBOR. Every message has {@code part}, which counts from 0, and {@code rows}.
+ * Encodes results for pages. Rows travel in parts, each a message of its own, so that no task of a page is long. A part
+ * is a byte string of rows, each as four bytes of length and its CBOR. Every message has {@code part}, which counts
+ * from 0, and {@code rows}.
  */
 final class Replies {
     static final int PART_BYTES = 128 << 10;

@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * Turns an observer's last result into its next.
  *
- * @param runs pairs of a start and a length, in the order of the next result. A start is a position in the last result followed by {@code rows}
+ * @param runs pairs of a start and a length, in the order of the next result. A start is a position in the last result
+ *     followed by {@code rows}
  * @param rows those that the last result lacks
  */
 record ResultPatch(List<Value> runs, List<ResultRow> rows) {

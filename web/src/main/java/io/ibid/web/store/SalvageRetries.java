@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 /** Repeats a statement that has met damage once the store is salvaged, so that the app sees no error. */
 record SalvageRetries(DamageWatch watch, Loop loop, CallOrder order) {
     /**
-     * Returns false if the call must fail: the salvage would wait for its transaction, or a later write of its page has started.
+     * Returns false if the call must fail: the salvage would wait for its transaction, or a later write of its page has
+     * started.
      *
      * @param failure of a statement that has had no effect
      * @param again must run its argument when it has ended. The page's later calls wait for that

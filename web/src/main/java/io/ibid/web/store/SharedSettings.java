@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps what ALTER SYSTEM has set for as long as any tab has the database open. Every client holds a copy of the changes, and brings it to a new
- * leader with its first call. For each parameter the highest version wins.
+ * Keeps what ALTER SYSTEM has set for as long as any tab has the database open. Every client holds a copy of the
+ * changes, and brings it to a new leader with its first call. For each parameter the highest version wins.
  */
 final class SharedSettings implements Settings {
     private static final Logger LOG = Logs.of(SharedSettings.class);

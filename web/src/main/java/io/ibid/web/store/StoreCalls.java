@@ -76,7 +76,10 @@ public final class StoreCalls {
         return runner;
     }
 
-    /** Rolls back the open transactions, and waits until the queued writes are durable. The calls must have been cancelled. */
+    /**
+     * Rolls back the open transactions, and waits until the queued writes are durable. The calls must have been
+     * cancelled.
+     */
     public void close(Runnable done) {
         transactions.rollBackAllOf(client -> true);
         database.writer().submit(head -> Change.NOTHING, decided -> loop.execute(done));
@@ -131,7 +134,10 @@ public final class StoreCalls {
         }
     }
 
-    /** The receipt of a change has a copy of the settings, because the retry may reach a leader to which no page has brought them. */
+    /**
+     * The receipt of a change has a copy of the settings, because the retry may reach a leader to which no page has
+     * brought them.
+     */
     private void configure(Call call, StatementRun run) {
         Value.Struct earlier = call.flag("isRetry") ? writes.receipts().find(call) : null;
         if (earlier != null && earlier.get("settings") instanceof Value.Binary copy) {

@@ -31,8 +31,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of pages, which stay open across messages. One is rolled back when its client disconnects, its lease expires, or its page
- * hangs while another waits. It dies with its leader. Its token is random, so that no other leader takes it for one of its own.
+ * The transactions of pages, which stay open across messages. One is rolled back when its client disconnects, its lease
+ * expires, or its page hangs while another waits. It dies with its leader. Its token is random, so that no other leader
+ * takes it for one of its own.
  */
 final class Transactions {
     /** A callback that is idle for this long may be waiting for a call that waits for its transaction. */
@@ -118,8 +119,8 @@ final class Transactions {
     }
 
     /**
-     * Notes a write that the callback of a transaction has made beside it. The write runs after the transaction, unless the callback seems to
-     * await it: then the call fails.
+     * Notes a write that the callback of a transaction has made beside it. The write runs after the transaction, unless
+     * the callback seems to await it: then the call fails.
      *
      * @return whether the call has failed, to be asked before it runs
      */
@@ -161,7 +162,10 @@ final class Transactions {
         }
     }
 
-    /** Commits a read-write transaction. One that is not open may have committed at the last leader, which its receipt shows. */
+    /**
+     * Commits a read-write transaction. One that is not open may have committed at the last leader, which its receipt
+     * shows.
+     */
     void commit(Call call) {
         Key key = Key.of(call);
         Phase phase = open.get(key);
@@ -285,7 +289,10 @@ final class Transactions {
             idleTimer = loop.after(DEADLOCK_MS, this::breakDeadlock);
         }
 
-        /** A page cannot recognize every call of the callback, so all of its reads stop waiting. Its other writes wait for the lease. */
+        /**
+         * A page cannot recognize every call of the callback, so all of its reads stop waiting. Its other writes wait
+         * for the lease.
+         */
         private void breakDeadlock() {
             for (NestedWrite write : nested) {
                 write.isRejected = true;

@@ -45,7 +45,8 @@ final class Writes {
     }
 
     /**
-     * Queues a write for the lock, and answers the call. {@code decide} does not run if an earlier copy of the call has.
+     * Queues a write for the lock, and answers the call. {@code decide} does not run if an earlier copy of the call
+     * has.
      *
      * @param ended gets the failure, or null
      */
@@ -53,7 +54,10 @@ final class Writes {
         submit(call, decide, failure -> false, ended);
     }
 
-    /** @param isRepeated is asked if {@code decide} has thrown. If it agrees, the call gets neither an answer nor a receipt */
+    /**
+     * @param isRepeated is asked if {@code decide} has thrown. If it agrees, the call gets neither an answer nor a
+     *     receipt
+     */
     void submit(
             Call call,
             Function<Head, Prepared> decide,

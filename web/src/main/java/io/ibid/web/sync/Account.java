@@ -21,7 +21,10 @@ final class Account implements SocketLink.Owner {
     interface User extends Renewal.Request {
         Revocations revocations();
 
-        /** Must tell the core of the present login. No link shows that login earlier, or it would carry the former user's work. */
+        /**
+         * Must tell the core of the present login. No link shows that login earlier, or it would carry the former
+         * user's work.
+         */
         void onLoginChanged();
     }
 

@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The user of a database that has a server: the calls {@code auth.*}, and the login that the core enforces. All pages share one user. */
+/**
+ * The user of a database that has a server: the calls {@code auth.*}, and the login that the core enforces. All pages
+ * share one user.
+ */
 final class Authentication implements Account.User {
     private final Loop loop;
     private final Database database;
@@ -61,7 +64,9 @@ final class Authentication implements Account.User {
         return account;
     }
 
-    /** A watch with one event, because a page that closes waits for its requests, and a server may take long to respond. */
+    /**
+     * A watch with one event, because a page that closes waits for its requests, and a server may take long to respond.
+     */
     private void logInFor(Call call) {
         if (lastLogout.voids(call)) {
             reply(call, null, LoginState.discarded());

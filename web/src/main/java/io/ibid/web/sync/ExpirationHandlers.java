@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks one page at a time to log in. The page that logged in last comes first, because it knows the present user. A page that does not answer in
- * time, such as a frozen one, goes to the end.
+ * Asks one page at a time to log in. The page that logged in last comes first, because it knows the present user. A
+ * page that does not answer in time, such as a frozen one, goes to the end.
  */
 final class ExpirationHandlers {
     private static final Logger LOG = Logs.of(ExpirationHandlers.class);

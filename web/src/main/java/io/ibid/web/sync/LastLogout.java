@@ -10,10 +10,11 @@ import java.io.IOException;
 import org.slf4j.Logger;
 
 /**
- * The durable time of the last logout, which voids the logins, logouts and starts of sync from before it. A page that was frozen sends those again.
+ * The durable time of the last logout, which voids the logins, logouts and starts of sync from before it. A page that
+ * was frozen sends those again.
  *
- * <p>Each such call has its own time, and that of the last logout that its page has seen. The second keeps a clock that was set back from voiding
- * new calls.
+ * <p>Each such call has its own time, and that of the last logout that its page has seen. The second keeps a clock that
+ * was set back from voiding new calls.
  */
 final class LastLogout {
     private static final Logger LOG = Logs.of(LastLogout.class);

@@ -3,7 +3,10 @@ package io.ibid.web.sync;
 import io.ibid.core.env.ConnectionFailure;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP requests and WebSockets of the host. A listener is called between two turns of the loop, and not after a close. */
+/**
+ * The HTTP requests and WebSockets of the host. A listener is called between two turns of the loop, and not after a
+ * close.
+ */
 public interface Network {
     /** @param json the body of a POST; null for a GET */
     Request request(String url, @Nullable String json, ResponseListener listener);

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One WebSocket to a server, from the dial to its end. A frame is one binary message.
  *
- * <p>The host's WebSocket has three gaps. It has no event for an empty queue, so the link polls. It cannot stop reading, so the link ends if a
- * server ignores the flow control of sync. And it hides a message until that is whole; see {@link #inflow}.
+ * <p>The host's WebSocket has three gaps. It has no event for an empty queue, so the link polls. It cannot stop
+ * reading, so the link ends if a server ignores the flow control of sync. And it hides a message until that is whole;
+ * see {@link #inflow}.
  */
 final class SocketLink implements Link, Network.SocketListener {
     private static final long POLL_MAX_MS = 50;
@@ -184,8 +185,9 @@ final class SocketLink implements Link, Network.SocketListener {
     }
 
     /**
-     * A slow message looks like silence. Pacing keeps bulk data in short messages, but a large message of another kind could end every link in
-     * turn. So after a link that fell silent, the next one assumes that bytes are arriving for some time after each message.
+     * A slow message looks like silence. Pacing keeps bulk data in short messages, but a large message of another kind
+     * could end every link in turn. So after a link that fell silent, the next one assumes that bytes are arriving for
+     * some time after each message.
      */
     @Override
     public Inflow inflow() {

@@ -25,9 +25,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The calls {@code sync.*}. Sync runs while any page has started it, with the addresses and subscriptions of all pages. */
+/**
+ * The calls {@code sync.*}. Sync runs while any page has started it, with the addresses and subscriptions of all pages.
+ */
 public final class SyncCalls implements Links {
-    /** A new leader waits this long for the subscriptions of all pages. One that its first session lacks would need a new backfill. */
+    /**
+     * A new leader waits this long for the subscriptions of all pages. One that its first session lacks would need a
+     * new backfill.
+     */
     static final long TAKEOVER_MS = 500;
 
     private static final Logger LOG = Logs.of(SyncCalls.class);
@@ -81,7 +86,10 @@ public final class SyncCalls implements Links {
         }
     }
 
-    /** Runs the tasks in order, once the kept login is in effect. A crash may have come before the former user's work was hidden. */
+    /**
+     * Runs the tasks in order, once the kept login is in effect. A crash may have come before the former user's work
+     * was hidden.
+     */
     public void whenReady(Runnable task) {
         if (auth == null) {
             task.run();
@@ -132,7 +140,10 @@ public final class SyncCalls implements Links {
         }
     }
 
-    /** Stops sync for all pages, whose expiration handlers would otherwise log the user in again. The one event of a start tells them. */
+    /**
+     * Stops sync for all pages, whose expiration handlers would otherwise log the user in again. The one event of a
+     * start tells them.
+     */
     private void logOut(Call call, Authentication user) {
         if (!lastLogout.covers(call)) {
             starts.forEach(start -> start.emit(Value.NULL));

@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs random operations with I/O errors and a changing quota, and cuts the power within each write, resize and flush, also of a recovery. */
+/**
+ * Runs random operations with I/O errors and a changing quota, and cuts the power within each write, resize and flush,
+ * also of a recovery.
+ */
 @Tag("slow")
 class VolumePowerCutTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 200 : 4;

@@ -6,7 +6,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Drives a {@link Loop} on the test's thread. Its clock moves only in {@link #advance}, and while {@link #await} is idle. */
+/**
+ * Drives a {@link Loop} on the test's thread. Its clock moves only in {@link #advance}, and while {@link #await} is
+ * idle.
+ */
 public final class TestLoop implements Loop.Host {
     private final SecureRandom random = new SecureRandom();
     private final BlockingQueue<Runnable> posted = new LinkedBlockingQueue<>();

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A method that runs on both sides. It gets the constant if there is one. Otherwise an {@code int} parameter gets the seed, and a method
- * that takes a generator is repeated until its transcript is full.
+ * A method that runs on both sides. It gets the constant if there is one. Otherwise an {@code int} parameter gets the
+ * seed, and a method that takes a generator is repeated until its transcript is full.
  */
 record Case(Method method, @Nullable Object constant) {
     /** The tests of a JUnit class that need no framework, or all methods of one of our classes of cases. */

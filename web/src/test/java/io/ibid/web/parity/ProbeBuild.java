@@ -82,7 +82,10 @@ final class ProbeBuild implements AutoCloseable {
         return Command.of(node, "src/test/resources/parity/" + script, FOLDER);
     }
 
-    /** Runs the cases of these classes with each seed on both sides, and returns the first line in which each run differs. */
+    /**
+     * Runs the cases of these classes with each seed on both sides, and returns the first line in which each run
+     * differs.
+     */
     List<String> differences(List<String> classNames, int fromSeed, int toSeed, int maxLines) throws Exception {
         List<Run> runs = IntStream.range(0, cases.size())
                 .filter(number -> classNames.contains(

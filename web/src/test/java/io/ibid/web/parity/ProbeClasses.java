@@ -23,7 +23,10 @@ import org.objectweb.asm.commons.GeneratorAdapter;
 import org.objectweb.asm.commons.Method;
 import org.objectweb.asm.commons.Remapper;
 
-/** Writes the classes that both sides run beside the unchanged core: tests and simulator as {@link Recording} rewrites them, and the dispatcher. */
+/**
+ * Writes the classes that both sides run beside the unchanged core: tests and simulator as {@link Recording} rewrites
+ * them, and the dispatcher.
+ */
 final class ProbeClasses {
     private static final Type RANDOM = Type.getType(PortableRandom.class);
     private static final Remapper PORTABLE_TYPES = new Remapper(Opcodes.ASM9) {

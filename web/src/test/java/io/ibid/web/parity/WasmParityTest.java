@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the same classes on the JVM and in Wasm, and compares all that they observe. Transcripts that differ stay in target/parity. */
+/**
+ * Runs the same classes on the JVM and in Wasm, and compares all that they observe. Transcripts that differ stay in
+ * target/parity.
+ */
 @Tag("slow")
 class WasmParityTest {
     private static final boolean IS_LONG = Boolean.getBoolean("ibid.long");

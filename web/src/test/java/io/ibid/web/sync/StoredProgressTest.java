@@ -14,7 +14,10 @@ import io.ibid.web.TestEngine;
 import io.ibid.web.disk.ModelFiles;
 import org.junit.jupiter.api.Test;
 
-/** A page ends without closing its database, and the next one lists as undelivered all that no stored acknowledgement covers. */
+/**
+ * A page ends without closing its database, and the next one lists as undelivered all that no stored acknowledgement
+ * covers.
+ */
 class StoredProgressTest {
     private static final RemotePeer SERVER = new RemotePeer(
             PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.unrestricted(true), true, 0, 0, false);

@@ -10,8 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * One profile of a file like {@code ~/.aws/credentials}. It is read for each request, so whatever renews it need not tell the server. A file
- * that is missing or incomplete may be in the middle of such a renewal, so that failure is transient.
+ * One profile of a file like {@code ~/.aws/credentials}. It is read for each request, so whatever renews it need not
+ * tell the server. A file that is missing or incomplete may be in the middle of such a renewal, so that failure is
+ * transient.
  */
 public record CredentialsFile(Path file, String profile) implements S3Credentials.Source {
     private static final int BYTES_MAX = 1 << 20;

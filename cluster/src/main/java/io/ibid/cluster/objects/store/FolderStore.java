@@ -20,8 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file for each object, in a folder that all servers share. It needs an atomic rename, and no locks. The temporary file that a crash
- * leaves behind is listed like an object, so it is deleted with its neighbours.
+ * One file for each object, in a folder that all servers share. It needs an atomic rename, and no locks. The temporary
+ * file that a crash leaves behind is listed like an object, so it is deleted with its neighbours.
  */
 public final class FolderStore implements ObjectStore {
     private final Path root;

@@ -26,11 +26,12 @@ import org.slf4j.LoggerFactory;
  * Keeps a slow or silent object store from holding its callers. Thread-safe.
  *
  * <ul>
- *   <li>Each request runs on a bounded pool, and its caller waits for a limited time. So even a hung mount, which no interrupt ends, holds only
- *       threads of this pool.
- *   <li>A timeout or a {@link TransientFailure} is retried with exponential backoff and jitter. The call then fails with {@code
- *       cluster/unavailable}.
- *   <li>It is a circuit breaker: once no request has been answered for the whole time of the retries, calls fail at once, until a {@link
+ *   <li>Each request runs on a bounded pool, and its caller waits for a limited time. So even a hung mount, which no
+ *       interrupt ends, holds only threads of this pool.
+ *   <li>A timeout or a {@link TransientFailure} is retried with exponential backoff and jitter. The call then fails
+ *       with {@code cluster/unavailable}.
+ *   <li>It is a circuit breaker: once no request has been answered for the whole time of the retries, calls fail at
+ *       once, until a {@link
  *       #probe} succeeds.
  * </ul>
  */

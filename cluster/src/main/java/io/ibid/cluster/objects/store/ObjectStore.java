@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that fit in memory, by key. A key is a path with {@code /} between its segments. Thread-safe. Calls block, and fail with {@code
- * store/backend}; a call that failed may still have its effect, even later. {@link GuardedStore} adds time limits and retries.
+ * Objects that fit in memory, by key. A key is a path with {@code /} between its segments. Thread-safe. Calls block,
+ * and fail with {@code store/backend}; a call that failed may still have its effect, even later. {@link GuardedStore}
+ * adds time limits and retries.
  */
 public interface ObjectStore extends AutoCloseable {
 
@@ -20,7 +21,8 @@ public interface ObjectStore extends AutoCloseable {
      * A part of a listing.
      *
      * @param unlisted longer prefixes, whose objects are to be listed separately
-     * @param next fetches the following part when it is given to {@link #list(String, String)}; empty after the last one
+     * @param next fetches the following part when it is given to {@link #list(String, String)}; empty after the last
+     *     one
      */
     record Page(List<String> keys, List<String> unlisted, String next) {}
 

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches temporary credentials, and renews them after half of their remaining lifetime. While a renewal runs or fails, the old ones serve until
- * they expire. Thread-safe.
+ * Caches temporary credentials, and renews them after half of their remaining lifetime. While a renewal runs or fails,
+ * the old ones serve until they expire. Thread-safe.
  */
 final class RenewedCredentials implements S3Credentials.Source {
     private static final Logger LOG = LoggerFactory.getLogger(RenewedCredentials.class);

@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The temporary credentials of an AWS role, from the services that AWS's SDKs ask, and configured by the same variables. Unlike those SDKs, it
- * tries no service by itself: only the one that the operator has named is contacted, and not before the first request to S3.
+ * The temporary credentials of an AWS role, from the services that AWS's SDKs ask, and configured by the same
+ * variables. Unlike those SDKs, it tries no service by itself: only the one that the operator has named is contacted,
+ * and not before the first request to S3.
  */
 public final class RoleCredentials {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

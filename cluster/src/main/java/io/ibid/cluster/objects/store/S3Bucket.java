@@ -62,7 +62,10 @@ public record S3Bucket(
         return new IbidException(ErrorCode.VALIDATION, message);
     }
 
-    /** The bucket's URL, with a final {@code /}. AWS takes the name in the host, unless its certificate would not cover that. */
+    /**
+     * The bucket's URL, with a final {@code /}. AWS takes the name in the host, unless its certificate would not cover
+     * that.
+     */
     String url() {
         if (endpoint != null) {
             return endpoint + "/" + name + "/";

@@ -34,7 +34,10 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Objects in a bucket of S3 or of a compatible server. Each call makes one request, and waits until it is answered or interrupted. */
+/**
+ * Objects in a bucket of S3 or of a compatible server. Each call makes one request, and waits until it is answered or
+ * interrupted.
+ */
 public final class S3Store implements ObjectStore {
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 

@@ -15,10 +15,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Files of any size in an object store, encrypted and authenticated with the cluster key. A name is written only once. Thread-safe.
+ * Files of any size in an object store, encrypted and authenticated with the cluster key. A name is written only once.
+ * Thread-safe.
  *
- * <p>A file consists of the objects {@code NAME/0}, {@code NAME/1} and so on, and its last part {@code NAME/end}. A file without that part
- * is unfinished. Each part is sealed with the file's name and its own number, so a part that is damaged, missing or from elsewhere is detected.
+ * <p>A file consists of the objects {@code NAME/0}, {@code NAME/1} and so on, and its last part {@code NAME/end}. A
+ * file without that part is unfinished. Each part is sealed with the file's name and its own number, so a part that is
+ * damaged, missing or from elsewhere is detected.
  */
 public final class SealedFiles {
     private static final String LAST_PART = "end";
@@ -36,7 +38,10 @@ public final class SealedFiles {
         return new Output(name);
     }
 
-    /** The stream's reads throw {@code store/corrupt} for a file that is damaged, unfinished or missing. They return only authentic bytes. */
+    /**
+     * The stream's reads throw {@code store/corrupt} for a file that is damaged, unfinished or missing. They return
+     * only authentic bytes.
+     */
     public InputStream open(String name) {
         return new Input(name);
     }

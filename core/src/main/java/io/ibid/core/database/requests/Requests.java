@@ -21,7 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The requests of one database: those that run, and of those that ran the ones that {@code dql_request_history_qualifiers} names. */
+/**
+ * The requests of one database: those that run, and of those that ran the ones that
+ * {@code dql_request_history_qualifiers} names.
+ */
 public final class Requests {
     private static final Logger LOG = Logs.of(Requests.class);
 

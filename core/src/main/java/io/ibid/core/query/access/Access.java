@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the rows of one FROM term can be found, as far as the statement alone decides it. Which index is used is chosen for each
- * execution, because that depends on its arguments and on the indexes of its {@code Source}. Immutable but for what it remembers of the
- * last catalogue; any thread.
+ * How the rows of one FROM term can be found, as far as the statement alone decides it. Which index is used is chosen
+ * for each execution, because that depends on its arguments and on the indexes of its {@code Source}. Immutable but for
+ * what it remembers of the last catalogue; any thread.
  */
 public final class Access {
     private final Term term;

@@ -21,9 +21,10 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses for one execution how the rows of a FROM term are found: prices whatever its indexes allow and takes the cheapest. Prices are
- * in documents read by a scan, from estimates that the source gives without reading, so they are rough: they are meant to tell one row
- * from a thousand, not to tell nine from ten. That is also why a scan has to be much cheaper than an index to be taken instead.
+ * Chooses for one execution how the rows of a FROM term are found: prices whatever its indexes allow and takes the
+ * cheapest. Prices are in documents read by a scan, from estimates that the source gives without reading, so they are
+ * rough: they are meant to tell one row from a thousand, not to tell nine from ten. That is also why a scan has to be
+ * much cheaper than an index to be taken instead.
  */
 public final class AccessChooser {
     /** What a scan has to be cheaper by. */
@@ -215,7 +216,10 @@ public final class AccessChooser {
                 : new Way(index, spans, order == null ? Plan.EntryOrder.FORWARD : order, ordered, presorted, covering);
     }
 
-    /** @param settled a way that costs less than this whatever the index holds is taken, so that nothing needs to be known of it */
+    /**
+     * @param settled a way that costs less than this whatever the index holds is taken, so that nothing needs to be
+     *     known of it
+     */
     private Option option(Way way, List<Restriction> conditions, Demand demanded, double settled) {
         IndexShape index = way.index();
         List<Span> spans = way.spans().spans();
@@ -245,8 +249,8 @@ public final class AccessChooser {
     }
 
     /**
-     * What it costs to have the first rows when the index gives only the beginning of their order, so that all rows have to be read that
-     * agree in it with the last one. How many that are, the first of them tell.
+     * What it costs to have the first rows when the index gives only the beginning of their order, so that all rows
+     * have to be read that agree in it with the last one. How many that are, the first of them tell.
      */
     private double costOfRuns(Way way, double entries, double each) {
         IndexShape index = way.index();

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The ways to find rows by several scans at once: one for each branch of an OR, or several whose ids are intersected. */
+/**
+ * The ways to find rows by several scans at once: one for each branch of an OR, or several whose ids are intersected.
+ */
 final class IndexCombinations {
     private static final double DEDUPLICATED_ROW = 0.3;
 
@@ -42,7 +44,9 @@ final class IndexCombinations {
         return lookups;
     }
 
-    /** A union for each of the first conditions that are an OR, if all its branches can be found by an index or by id. */
+    /**
+     * A union for each of the first conditions that are an OR, if all its branches can be found by an index or by id.
+     */
     List<AccessChooser.Option> unions() {
         List<AccessChooser.Option> unions = new ArrayList<>();
         int tried = 0;
@@ -115,8 +119,8 @@ final class IndexCombinations {
     }
 
     /**
-     * The best intersection of two or more indexes that each cover a condition that the others do not. The ids of all but one are held in
-     * memory; that one, the largest, is read against them.
+     * The best intersection of two or more indexes that each cover a condition that the others do not. The ids of all
+     * but one are held in memory; that one, the largest, is read against them.
      */
     List<AccessChooser.Option> intersections(List<AccessChooser.Option> singles) {
         Directives directives = access.directives();

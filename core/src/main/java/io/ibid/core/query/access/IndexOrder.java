@@ -40,8 +40,9 @@ enum IndexOrder {
     }
 
     /**
-     * How spans of an index are read so that their entries come in the whole order; null when they cannot. Where it does not do to read one
-     * span after the other, they may be merged: the keys that have one value in each of them are then no part of the order.
+     * How spans of an index are read so that their entries come in the whole order; null when they cannot. Where it
+     * does not do to read one span after the other, they may be merged: the keys that have one value in each of them
+     * are then no part of the order.
      */
     static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<Demand.OrderKey> wanted) {
         int fixed = spans.fixedKeys();

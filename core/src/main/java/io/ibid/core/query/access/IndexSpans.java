@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of an index in which everything lies that meets some conditions. Keys are used from the first on: as long as a key can only
- * have single values the next one may narrow the search further; the first that has ranges is the last that is used.
+ * The parts of an index in which everything lies that meets some conditions. Keys are used from the first on: as long
+ * as a key can only have single values the next one may narrow the search further; the first that has ranges is the
+ * last that is used.
  *
  * @param spans in the order of the index; they do not overlap
  * @param keys how many keys are used

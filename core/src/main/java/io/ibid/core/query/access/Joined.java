@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param access how the rows of its term are found while one of the terms before is at hand
  * @param gate what the condition says of the rows before alone, of an outer join; null: nothing
  * @param on the condition as written, bound
- * @param after what WHERE says of the joined rows, of an outer join, because a row that continues alone has to meet it too; null: nothing
+ * @param after what WHERE says of the joined rows, of an outer join, because a row that continues alone has to meet it
+ *     too; null: nothing
  * @param advised whether the statement is not run but helped, so that an index may be missing
  * @param text of the statement, for messages
  */

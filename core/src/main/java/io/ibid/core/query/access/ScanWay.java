@@ -10,8 +10,8 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.List;
 
 /**
- * The way without an index: all documents, or those whose ids the conditions allow, forwards or backwards. The documents are an index of
- * their ids that costs nothing. Stateless.
+ * The way without an index: all documents, or those whose ids the conditions allow, forwards or backwards. The
+ * documents are an index of their ids that costs nothing. Stateless.
  */
 public final class ScanWay {
 
@@ -54,7 +54,9 @@ public final class ScanWay {
         return new AccessChooser.Option(scan, covered, documents, ordered, priced ? cost : Double.POSITIVE_INFINITY);
     }
 
-    /** What reading all documents costs; less than that, and it need not be compared, where a condition is on the id. */
+    /**
+     * What reading all documents costs; less than that, and it need not be compared, where a condition is on the id.
+     */
     static double leastCost(AccessChooser chooser, Access access, IndexOrder byId) {
         boolean[] none = new boolean[chooser.restrictions().size()];
         return AccessChooser.SCAN_START

@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a statement makes of the rows of its FROM terms, from their conditions to their answers. Immutable: the {@link Plan} is made for
- * each execution, because where rows come from, and whether they come sorted, depends on its source and arguments.
+ * What a statement makes of the rows of its FROM terms, from their conditions to their answers. Immutable: the
+ * {@link Plan} is made for each execution, because where rows come from, and whether they come sorted, depends on its
+ * source and arguments.
  *
  * @param access how the rows of the first term are found
  * @param joins how those of the others are
@@ -57,7 +58,10 @@ public record Selection(
         return over(rows, choice.ordered() && grouping == null, choice.presorted());
     }
 
-    /** The plan over rows that meet the conditions; presorted by so many sort keys, which they are only where nothing groups. */
+    /**
+     * The plan over rows that meet the conditions; presorted by so many sort keys, which they are only where nothing
+     * groups.
+     */
     private Plan over(Plan rows, boolean ordered, int presorted) {
         Plan plan = grouping == null || rows instanceof Plan.CountScan
                 ? rows

@@ -85,7 +85,8 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
     /**
      * How many entries the spans have on average.
      *
-     * @param sample some documents of the collection: the values that are sought are taken to be theirs; empty: nothing is known of them
+     * @param sample some documents of the collection: the values that are sought are taken to be theirs; empty: nothing
+     *     is known of them
      * @param total how many entries the index has
      */
     double entries(IndexShape index, List<Restriction> conditions, List<Row> sample, double total, Source source) {

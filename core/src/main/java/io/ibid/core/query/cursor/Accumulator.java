@@ -38,7 +38,10 @@ interface Accumulator {
         return aggregation.distinct() ? new Once(accumulator, scope) : accumulator;
     }
 
-    /** COUNT. FALSE does not count, which surprises where a field is counted, so it is told; who counts a condition means it. */
+    /**
+     * COUNT. FALSE does not count, which surprises where a field is counted, so it is told; who counts a condition
+     * means it.
+     */
     final class Count implements Accumulator {
         private final boolean ofExpression;
         private final @Nullable Path field;
@@ -70,8 +73,8 @@ interface Accumulator {
     }
 
     /**
-     * SUM: an integer when all values are and it fits one, else a float. Integers are summed exactly, in 128 bits, so that the order of
-     * the rows, which depends on the access path, makes no difference.
+     * SUM: an integer when all values are and it fits one, else a float. Integers are summed exactly, in 128 bits, so
+     * that the order of the rows, which depends on the access path, makes no difference.
      */
     final class Sum implements Accumulator {
         private long low;

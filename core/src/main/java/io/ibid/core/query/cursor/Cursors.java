@@ -143,7 +143,10 @@ public final class Cursors {
         return new IndexCursor(scan, spans, source, scope, admission, profiler.meter(scan, owner));
     }
 
-    /** Whether the statement may move a document to where it reads later. One scan of one span is a snapshot, and never shows that. */
+    /**
+     * Whether the statement may move a document to where it reads later. One scan of one span is a snapshot, and never
+     * shows that.
+     */
     private static boolean mayMeetAgain(Plan.IndexScan scan) {
         boolean isOneScan = scan.spans() instanceof Plan.Spans.Known(List<Span> spans)
                 && spans.size() == 1

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each answer through once. It reads all of its input first: of two answers that are equal but for the kind of a number the integer
- * is shown, whichever came first.
+ * Lets each answer through once. It reads all of its input first: of two answers that are equal but for the kind of a
+ * number the integer is shown, whichever came first.
  */
 final class DistinctCursor implements Cursor {
     private static final String REMEDY = "narrow the WHERE clause or select fewer fields";

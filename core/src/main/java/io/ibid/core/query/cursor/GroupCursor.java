@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Groups its input in memory, in the order in which groups appear. Without keys there is one group, also over no rows. */
+/**
+ * Groups its input in memory, in the order in which groups appear. Without keys there is one group, also over no rows.
+ */
 final class GroupCursor implements Cursor {
     private static final String REMEDY = "narrow the WHERE clause or group by fewer keys";
 

@@ -20,8 +20,8 @@ public final class Identifiers {
     private Identifiers() {}
 
     /**
-     * The id that equals the value, or null when no id can. An id never holds a float, but {@code 1 = 1.0}, so whole floats are looked
-     * up as integers.
+     * The id that equals the value, or null when no id can. An id never holds a float, but {@code 1 = 1.0}, so whole
+     * floats are looked up as integers.
      */
     static @Nullable DocumentId equalTo(Value value) {
         if (value instanceof Value.Text) {

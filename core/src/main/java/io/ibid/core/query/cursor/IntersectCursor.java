@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the documents that several index scans have in common: first the ids of all scans but the last into memory, the shortest first,
- * each one reduced to what the one before had; then the last scan, of which only these ids are read.
+ * Reads the documents that several index scans have in common: first the ids of all scans but the last into memory, the
+ * shortest first, each one reduced to what the one before had; then the last scan, of which only these ids are read.
  */
 final class IntersectCursor implements Cursor {
     private final Plan.IntersectScan plan;

@@ -8,9 +8,9 @@ import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the rows that the sorts and DISTINCT of one execution set aside. Documents are kept whole while they take no more than a
- * quarter of the memory that is available. After that a tuple keeps only its sort keys and the ids of its documents, and these are read
- * again when the row's turn comes.
+ * Accounts for the rows that the sorts and DISTINCT of one execution set aside. Documents are kept whole while they
+ * take no more than a quarter of the memory that is available. After that a tuple keeps only its sort keys and the ids
+ * of its documents, and these are read again when the row's turn comes.
  */
 final class KeptTuples {
     private final Source source;

@@ -14,7 +14,10 @@ import java.util.PriorityQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of several spans of an index, each span sorted by some of its keys, as one sequence that is. Holds all spans open. */
+/**
+ * The entries of several spans of an index, each span sorted by some of its keys, as one sequence that is. Holds all
+ * spans open.
+ */
 final class MergedEntries implements IndexRows {
     private final IndexShape index;
     private final Plan.EntryOrder order;

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the rows of one execution's operators, and takes their time where that is asked for: looking at the clock costs more than handling
- * most rows. Operators call each other, so each is told how long the ones below it worked, and subtracts that.
+ * Counts the rows of one execution's operators, and takes their time where that is asked for: looking at the clock
+ * costs more than handling most rows. Operators call each other, so each is told how long the ones below it worked, and
+ * subtracts that.
  */
 public final class Profiler {
     private final @Nullable Limits clock;

@@ -11,7 +11,10 @@ import java.util.Iterator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the documents of a collection that meet a condition, span by span of their ids; holds one of them open at a time. */
+/**
+ * Reads the documents of a collection that meet a condition, span by span of their ids; holds one of them open at a
+ * time.
+ */
 final class ScanCursor implements Cursor {
     private final Plan.Scan scan;
     private final Iterator<Span> spans;

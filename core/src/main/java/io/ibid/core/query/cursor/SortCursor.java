@@ -9,9 +9,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts its input in memory, one run at a time. A run is the rows that agree in the keys by which the input is sorted already, or the
- * whole input if there are none. With a limit it holds no more rows than are still needed, in a heap whose top is the row to give up
- * next, and it reads no run after the last needed row.
+ * Sorts its input in memory, one run at a time. A run is the rows that agree in the keys by which the input is sorted
+ * already, or the whole input if there are none. With a limit it holds no more rows than are still needed, in a heap
+ * whose top is the row to give up next, and it reads no run after the last needed row.
  */
 final class SortCursor implements Cursor {
     private static final long ALL = Long.MAX_VALUE;

@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span of an index from its end, but entries with the same keys in the order of their ids, as a sort would leave them. It looks one entry
- * ahead; where several have the same keys it reads these forwards and then passes over them. Where that would repeat a sort for each group of
- * equal keys, it collects the ids of the group instead.
+ * A span of an index from its end, but entries with the same keys in the order of their ids, as a sort would leave
+ * them. It looks one entry ahead; where several have the same keys it reads these forwards and then passes over them.
+ * Where that would repeat a sort for each group of equal keys, it collects the ids of the group instead.
  */
 final class StableEntries implements IndexRows {
     private final Plan.IndexScan scan;

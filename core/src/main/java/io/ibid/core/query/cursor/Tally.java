@@ -3,8 +3,8 @@ package io.ibid.core.query.cursor;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts what one operator does. What comes in is what the one before hands on, so that is not counted. Written by the thread that runs it,
- * read by any.
+ * Counts what one operator does. What comes in is what the one before hands on, so that is not counted. Written by the
+ * thread that runs it, read by any.
  */
 final class Tally {
     private static final int ROWS = 0;

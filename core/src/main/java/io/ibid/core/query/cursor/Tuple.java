@@ -56,7 +56,10 @@ record Tuple(
         return true;
     }
 
-    /** In the order of the keys; where they are equal, documents in that of their ids, and other rows in that of arrival. */
+    /**
+     * In the order of the keys; where they are equal, documents in that of their ids, and other rows in that of
+     * arrival.
+     */
     int compareTo(Tuple other, List<Plan.SortKey> sortKeys) {
         for (int i = 0; i < keys.length; i++) {
             int order = ValueOrder.compare(keys[i], other.keys[i]);

@@ -5,8 +5,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * Which documents a restricted statement may read and write. The answers depend on the collection and the id alone, so they hold for every
- * version of a document and can be given for an index entry. Immutable; any thread.
+ * Which documents a restricted statement may read and write. The answers depend on the collection and the id alone, so
+ * they hold for every version of a document and can be given for an index entry. Immutable; any thread.
  */
 public interface DocumentAccess {
     boolean mayRead(String collection, DocumentId id);
@@ -22,12 +22,18 @@ public interface DocumentAccess {
 
     boolean mayWrite(String collection, DocumentId id);
 
-    /** The {@code system:} collections that can be read without {@link #readsEverything}. By default, those that describe only collections. */
+    /**
+     * The {@code system:} collections that can be read without {@link #readsEverything}. By default, those that
+     * describe only collections.
+     */
     default List<String> systemNames() {
         return List.of("all_collections", "collections", "dual", "indexes");
     }
 
-    /** Whether a row of a readable {@code system:} collection is shown. A row about an unreadable collection is hidden in any case. */
+    /**
+     * Whether a row of a readable {@code system:} collection is shown. A row about an unreadable collection is hidden
+     * in any case.
+     */
     default boolean mayReadSystemRow(String name, Value.Struct row) {
         return true;
     }

@@ -3,8 +3,8 @@ package io.ibid.core.query.data;
 import java.util.List;
 
 /**
- * The finished indexes of a {@link Source}. Immutable; any thread. It is the same instance as long as no index appears, disappears or
- * gets finished: statements keep the access paths they chose for an instance.
+ * The finished indexes of a {@link Source}. Immutable; any thread. It is the same instance as long as no index appears,
+ * disappears or gets finished: statements keep the access paths they chose for an instance.
  */
 public interface IndexCatalogue {
 

@@ -5,12 +5,13 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over entries of an index, in its order or reversed; holds a snapshot until closed. After {@link #next} was true the other
- * methods tell of that entry.
+ * A cursor over entries of an index, in its order or reversed; holds a snapshot until closed. After {@link #next} was
+ * true the other methods tell of that entry.
  *
- * <p>A field with variants of several types has an entry for each of them. Under {@link Typing#FLEXIBLE} a cursor gives only the
- * entries of visible documents with the values that are visible, so each document once, and {@link #key} and {@link #id} are enough
- * to answer with. Under another typing it may give more, and only {@link #row} tells which of them count.
+ * <p>A field with variants of several types has an entry for each of them. Under {@link Typing#FLEXIBLE} a cursor gives
+ * only the entries of visible documents with the values that are visible, so each document once, and {@link #key} and
+ * {@link #id} are enough to answer with. Under another typing it may give more, and only {@link #row} tells which of
+ * them count.
  */
 public interface IndexRows extends AutoCloseable {
 
@@ -23,14 +24,15 @@ public interface IndexRows extends AutoCloseable {
     DocumentId id();
 
     /**
-     * Reads the document. Null when it is not visible, or has not just these keys under this typing: so through its rows a scan gives
-     * every document of its span once, and no other.
+     * Reads the document. Null when it is not visible, or has not just these keys under this typing: so through its
+     * rows a scan gives every document of its span once, and no other.
      */
     @Nullable
     Row row();
 
     /**
-     * Moves before the first entry of another span of the same index, in the same order and snapshot, which costs less than opening it.
+     * Moves before the first entry of another span of the same index, in the same order and snapshot, which costs less
+     * than opening it.
      *
      * @return false when that cannot be done; then nothing has changed
      */
@@ -38,7 +40,10 @@ public interface IndexRows extends AutoCloseable {
         return false;
     }
 
-    /** Whether the entry at hand had to be sorted with its neighbours, so that opening a span among them would read them all again. */
+    /**
+     * Whether the entry at hand had to be sorted with its neighbours, so that opening a span among them would read them
+     * all again.
+     */
     default boolean isSortedInMemory() {
         return false;
     }

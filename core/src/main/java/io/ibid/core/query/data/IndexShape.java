@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param collection the user collection it belongs to
  * @param name unique within the collection
- * @param keys at least one; the entries are ordered by the values of the first key, among equal ones by the second, and so on, at
- *     last by document id
+ * @param keys at least one; the entries are ordered by the values of the first key, among equal ones by the second, and
+ *     so on, at last by document id
  * @param includeMissing false: documents that lack the field of the first key have no entry
  */
 public record IndexShape(String collection, String name, List<Key> keys, boolean includeMissing) {

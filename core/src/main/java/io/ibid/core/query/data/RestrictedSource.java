@@ -9,11 +9,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source that holds only the documents that a statement may read. Every plan reads through {@link Source}, so no plan can see more.
+ * A source that holds only the documents that a statement may read. Every plan reads through {@link Source}, so no plan
+ * can see more.
  *
- * <p>The store's statistics count unreadable documents too, and an estimate for a value would tell whether one of them has that value.
- * A collection that is not wholly readable therefore has nominal estimates, which depend on the shape of a span alone. Neither the
- * numbers of EXPLAIN nor the choice of a plan depend on unreadable documents. Index definitions are not hidden from the planner.
+ * <p>The store's statistics count unreadable documents too, and an estimate for a value would tell whether one of them
+ * has that value. A collection that is not wholly readable therefore has nominal estimates, which depend on the shape
+ * of a span alone. Neither the numbers of EXPLAIN nor the choice of a plan depend on unreadable documents. Index
+ * definitions are not hidden from the planner.
  *
  * @param limits checked while unreadable documents are skipped
  */
@@ -149,7 +151,10 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
             return rows.next(readable);
         }
 
-        /** The statement's condition never sees an unreadable document: an error or a warning of it could quote the document. */
+        /**
+         * The statement's condition never sees an unreadable document: an error or a warning of it could quote the
+         * document.
+         */
         @Override
         public @Nullable Row next(Predicate<Row> test) {
             return rows.next(readable.and(test));

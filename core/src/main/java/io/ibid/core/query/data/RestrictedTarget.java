@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction that rejects the writes that a statement may not make, which fails the whole statement.
  *
- * <p>UPDATE, DELETE and EVICT find their documents in a {@link RestrictedSource}, so an error names only a readable document, or an id that
- * the statement supplied. INSERT needs the write rule alone. Its outcome can tell that an unreadable document exists, but must not depend on
- * that document's values.
+ * <p>UPDATE, DELETE and EVICT find their documents in a {@link RestrictedSource}, so an error names only a readable
+ * document, or an id that the statement supplied. INSERT needs the write rule alone. Its outcome can tell that an
+ * unreadable document exists, but must not depend on that document's values.
  */
 public record RestrictedTarget(Target target, DocumentAccess access, WorkLimits limits) implements Target {
     @Override

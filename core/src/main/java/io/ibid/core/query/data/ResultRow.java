@@ -21,7 +21,10 @@ public interface ResultRow {
         return document == null ? Sizes.of(value()) : document.memoryBytes();
     }
 
-    /** The part of {@link #memoryBytes} that the row before it holds too: a join repeats its outer documents without copying them. */
+    /**
+     * The part of {@link #memoryBytes} that the row before it holds too: a join repeats its outer documents without
+     * copying them.
+     */
     @SuppressWarnings("ReferenceEquality") // the same object in the heap
     default long sharedBytes(ResultRow previous) {
         Row document = document();

@@ -6,8 +6,8 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
 /**
- * One visible document as a statement sees it: typed by the {@link Typing} it was asked for, so that an invisible variant of a
- * field is simply MISSING. Immutable; stays valid after its {@link Rows} moved on or were closed.
+ * One visible document as a statement sees it: typed by the {@link Typing} it was asked for, so that an invisible
+ * variant of a field is simply MISSING. Immutable; stays valid after its {@link Rows} moved on or were closed.
  */
 public interface Row {
 
@@ -20,13 +20,16 @@ public interface Row {
     }
 
     /**
-     * The value of one field, MISSING when there is none or when the path leads through something that is no object. Navigates
-     * through maps, registers that hold an object and attachment tokens alike, and decodes nothing but the result. The path is
-     * never empty and never begins with {@code _id}.
+     * The value of one field, MISSING when there is none or when the path leads through something that is no object.
+     * Navigates through maps, registers that hold an object and attachment tokens alike, and decodes nothing but the
+     * result. The path is never empty and never begins with {@code _id}.
      */
     Value field(Path path);
 
-    /** How a field compares with a value, as {@link Comparison#order}; override it where the field need not be decoded for that. */
+    /**
+     * How a field compares with a value, as {@link Comparison#order}; override it where the field need not be decoded
+     * for that.
+     */
     default int compare(Path path, Value value) {
         return Comparison.order(field(path), value);
     }
@@ -43,20 +46,23 @@ public interface Row {
     void appendJson(StringBuilder out);
 
     /**
-     * One object per concurrent value of the field, the winner first: {@code value}, {@code type}, {@code time} (epoch ms),
-     * {@code author} (hexadecimal); one element when there is no conflict, MISSING when the field is.
+     * One object per concurrent value of the field, the winner first: {@code value}, {@code type}, {@code time} (epoch
+     * ms), {@code author} (hexadecimal); one element when there is no conflict, MISSING when the field is.
      */
     Value siblings(Path path);
 
     /**
-     * What the JSON of the document does not tell: an array of {@code {path, type}} for each counter, attachment, binary value and object that
-     * is a register. MISSING when there is none.
+     * What the JSON of the document does not tell: an array of {@code {path, type}} for each counter, attachment,
+     * binary value and object that is a register. MISSING when there is none.
      */
     default Value fieldTypes() {
         return Value.MISSING;
     }
 
-    /** An array of {@code {path, values}} for each field with concurrent values, which are those of {@link #siblings}. MISSING when there is none. */
+    /**
+     * An array of {@code {path, values}} for each field with concurrent values, which are those of {@link #siblings}.
+     * MISSING when there is none.
+     */
     default Value conflicts() {
         return Value.MISSING;
     }

@@ -6,7 +6,10 @@ import io.ibid.core.value.Value;
 public final class Sizes {
     /** An object header with a reference to it. */
     public static final int OBJECT = 24;
-    /** More than any statement may have. A value can hold another one many times, and that one a third: nobody shall count to the end then. */
+    /**
+     * More than any statement may have. A value can hold another one many times, and that one a third: nobody shall
+     * count to the end then.
+     */
     private static final long ENOUGH = 4L << 30;
 
     private static final int SHORT_CHARS = 64;

@@ -14,7 +14,8 @@ public interface Source {
     }
 
     /**
-     * Those of a collection's visible documents whose ids lie in a span, in the order of their ids or from the last one on.
+     * Those of a collection's visible documents whose ids lie in a span, in the order of their ids or from the last one
+     * on.
      *
      * @param ids as of an index whose only key is {@code _id}
      */
@@ -31,7 +32,8 @@ public interface Source {
     IndexCatalogue indexes();
 
     /**
-     * The entries of a span, in the order of the index or from its end. Later writes of the transaction do not change them.
+     * The entries of a span, in the order of the index or from its end. Later writes of the transaction do not change
+     * them.
      *
      * @param index one that {@link #indexes} lists
      * @param limits of the statement: finding the next entry may take a scan and a sort
@@ -50,8 +52,8 @@ public interface Source {
     long estimate(IndexShape index, Span span);
 
     /**
-     * The rows of a collection of the {@code system:} namespace (the name is without it), each with an {@code _id}; null when
-     * there is none of that name. Strict mode and type definitions are applied to them by the query engine.
+     * The rows of a collection of the {@code system:} namespace (the name is without it), each with an {@code _id};
+     * null when there is none of that name. Strict mode and type definitions are applied to them by the query engine.
      */
     @Nullable
     List<Value.Struct> system(String name);

@@ -7,8 +7,9 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * A row of a system collection. It has no CRDT types, so it is given some: objects are MAPs and everything else is a REGISTER, which is
- * what strict mode and type definitions then see. An attachment token can also be declared an ATTACHMENT.
+ * A row of a system collection. It has no CRDT types, so it is given some: objects are MAPs and everything else is a
+ * REGISTER, which is what strict mode and type definitions then see. An attachment token can also be declared an
+ * ATTACHMENT.
  */
 public final class StructRow implements Row {
     private final Value.Struct document;

@@ -6,28 +6,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read-write transaction as a mutating statement sees it. A statement that throws leaves it to the caller to undo what it
- * wrote.
+ * One read-write transaction as a mutating statement sees it. A statement that throws leaves it to the caller to undo
+ * what it wrote.
  *
- * <p>Refusals are {@link io.ibid.core.error.IbidException}s with the bare text ({@code Unsupported DML operation on REGISTER field
- * "obj"}); the statement adds the prefix that {@code query/evaluation} has and the place in its text.
+ * <p>Refusals are {@link io.ibid.core.error.IbidException}s with the bare text
+ * ({@code Unsupported DML operation on REGISTER field "obj"}); the statement adds the prefix that
+ * {@code query/evaluation} has and the place in its text.
  */
 public interface Target {
 
     /** Reads with the transaction's own writes. A cursor of it shows the state at the moment it was opened. */
     Source source();
 
-    /** Tells of documents that are inserted next, so that they can be looked up together. Changes nothing, and refuses nothing. */
+    /**
+     * Tells of documents that are inserted next, so that they can be looked up together. Changes nothing, and refuses
+     * nothing.
+     */
     default void expect(String collection, List<Value> documents) {}
 
     /**
      * Writes one document. Fields that the payload lacks are never removed.
      *
-     * @param document {@code _id} inside, or absent to have one made; an id is already checked with {@link DocumentId#of}
+     * @param document {@code _id} inside, or absent to have one made; an id is already checked with
+     *     {@link DocumentId#of}
      * @param initial written at the beginning of time; policy is then {@link Conflict#NOTHING}
      * @return the id that was written, null when nothing was
-     * @throws io.ibid.core.error.IbidException the id exists and the policy is {@link Conflict#FAIL}, or a value does not fit the
-     *     declared type
+     * @throws io.ibid.core.error.IbidException the id exists and the policy is {@link Conflict#FAIL}, or a value does
+     *     not fit the declared type
      */
     @Nullable
     DocumentId insert(String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial);
@@ -47,8 +52,8 @@ public interface Target {
     boolean evict(String collection, DocumentId id);
 
     /**
-     * Discards a user's undelivered changes of a document, visible or hidden, and the contents whose tokens they have added. Those of the
-     * present user go with the whole document, which a subscription then brings back.
+     * Discards a user's undelivered changes of a document, visible or hidden, and the contents whose tokens they have
+     * added. Those of the present user go with the whole document, which a subscription then brings back.
      *
      * @param userId null for the present user
      * @return false when there is nothing of that user and document
@@ -57,7 +62,10 @@ public interface Target {
         return false;
     }
 
-    /** Stops delivering one content of a user's document, and leaves the document as it is. False when it is not undelivered. */
+    /**
+     * Stops delivering one content of a user's document, and leaves the document as it is. False when it is not
+     * undelivered.
+     */
     default boolean giveUpContent(String collection, DocumentId id, @Nullable String userId, String attachmentId) {
         return false;
     }

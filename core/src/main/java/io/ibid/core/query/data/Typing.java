@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * How one collection's fields are typed within a statement.
  *
- * @param declared the statement's definitions; a field declared so shows and takes this variant only. Parents of a declared field
- *     are declared as MAP
+ * @param declared the statement's definitions; a field declared so shows and takes this variant only. Parents of a
+ *     declared field are declared as MAP
  * @param strict undeclared fields are registers: the other variants are invisible, and writes to them are refused
  * @param objects what an undeclared object that is written becomes: {@link FieldType#MAP} or {@link FieldType#REGISTER}
  */

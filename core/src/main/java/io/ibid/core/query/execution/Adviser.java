@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs ADVISE: thinks of indexes, lets the planner plan as if they were there, and suggests those that it would use and that make the
- * statement much cheaper.
+ * Runs ADVISE: thinks of indexes, lets the planner plan as if they were there, and suggests those that it would use and
+ * that make the statement much cheaper.
  */
 public final class Adviser {
     /** What is left of the price when an index is worth to be suggested. */

@@ -146,7 +146,9 @@ public final class Execution {
         }
     }
 
-    /** A SELECT over the collection that is inserted into is read to its end first, or it would meet its own documents. */
+    /**
+     * A SELECT over the collection that is inserted into is read to its end first, or it would meet its own documents.
+     */
     private void addSelected(Program.Insert insert, Selection selection, Target target, Inserting inserting) {
         boolean own = selection.terms().stream()
                 .anyMatch(term -> !term.system()

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source as it would be with more indexes, to plan with and not to read. How many entries a span of theirs would have is counted in a
- * sample of the documents.
+ * A source as it would be with more indexes, to plan with and not to read. How many entries a span of theirs would have
+ * is counted in a sample of the documents.
  */
 final class HypotheticalSource implements Source {
     private final Source source;

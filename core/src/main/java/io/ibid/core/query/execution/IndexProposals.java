@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Thinks of indexes that may help one selection: the fields it compares for equality, then those it sorts by, then one that it compares
- * otherwise, then whatever else it reads if entries could answer it alone. For an OR, one for each branch.
+ * Thinks of indexes that may help one selection: the fields it compares for equality, then those it sorts by, then one
+ * that it compares otherwise, then whatever else it reads if entries could answer it alone. For an OR, one for each
+ * branch.
  */
 final class IndexProposals {
     /** Longer entries cost every write more than they spare a reader. */

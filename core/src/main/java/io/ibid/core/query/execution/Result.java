@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an execution yields. A SELECT that needs no sort computes its rows while they are asked for, so it holds its snapshot and
- * can still fail until it is closed; a mutation has done all its work when the result is there. Confined to one caller.
+ * What an execution yields. A SELECT that needs no sort computes its rows while they are asked for, so it holds its
+ * snapshot and can still fail until it is closed; a mutation has done all its work when the result is there. Confined
+ * to one caller.
  */
 public interface Result extends AutoCloseable {
 

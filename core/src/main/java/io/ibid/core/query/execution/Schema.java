@@ -3,12 +3,15 @@ package io.ibid.core.query.execution;
 import io.ibid.core.query.data.IndexShape;
 
 /**
- * The indexes of a database, for CREATE INDEX and DROP INDEX. Refusals are {@link io.ibid.core.error.IbidException}s with the bare
- * text; the statement adds prefix and place.
+ * The indexes of a database, for CREATE INDEX and DROP INDEX. Refusals are {@link io.ibid.core.error.IbidException}s
+ * with the bare text; the statement adds prefix and place.
  */
 public interface Schema {
 
-    /** Whether a new index has entries for documents that lack its first key ({@code dql_index_default_include_missing}). */
+    /**
+     * Whether a new index has entries for documents that lack its first key
+     * ({@code dql_index_default_include_missing}).
+     */
     boolean includesMissing();
 
     /**

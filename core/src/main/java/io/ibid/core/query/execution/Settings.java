@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system parameters, for ALTER SYSTEM and SHOW. Names come in lower case. Refusals (unknown name with the nearest one, wrong
- * type, out of bounds) are {@link io.ibid.core.error.IbidException}s with {@code query/evaluation} and the bare text; the old value stays.
+ * The system parameters, for ALTER SYSTEM and SHOW. Names come in lower case. Refusals (unknown name with the nearest
+ * one, wrong type, out of bounds) are {@link io.ibid.core.error.IbidException}s with {@code query/evaluation} and the
+ * bare text; the old value stays.
  */
 public interface Settings {
 
@@ -27,7 +28,8 @@ public interface Settings {
     /**
      * A parameter and its value.
      *
-     * @param warning what the user should know about the last change, for instance that it takes effect at the next start
+     * @param warning what the user should know about the last change, for instance that it takes effect at the next
+     *     start
      */
     record Setting(String name, Value value, @Nullable String warning) {}
 }

@@ -13,9 +13,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids that a statement has written. Its documents go to disk when they become many, so this list is what decides how many one DELETE can
- * take. As values they need a hundred bytes each; so all but the last few are packed, each without the beginning that it shares with the one
- * before. Filled by the statement, then read by any thread.
+ * The ids that a statement has written. Its documents go to disk when they become many, so this list is what decides
+ * how many one DELETE can take. As values they need a hundred bytes each; so all but the last few are packed, each
+ * without the beginning that it shares with the one before. Filled by the statement, then read by any thread.
  */
 final class WrittenIds extends AbstractList<Value> {
     private final int perBlock = QueryThreshold.PACKED_WRITTEN_IDS.intValue();

@@ -52,7 +52,10 @@ final class Explanation {
         return explanation.operators;
     }
 
-    /** Where rows are answered as they are, making answers of them is all there is to do; else another operator has done it. */
+    /**
+     * Where rows are answered as they are, making answers of them is all there is to do; else another operator has done
+     * it.
+     */
     private @Nullable OperatorStats answers(Plan plan) {
         return plan instanceof Plan.Project(Plan input, Projector projector)
                         && !(projector instanceof Projector.Columns)

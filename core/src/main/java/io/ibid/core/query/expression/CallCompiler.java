@@ -170,8 +170,9 @@ final class CallCompiler {
     }
 
     /**
-     * The patterns of one place in a statement. A pattern that does not depend on the row is compiled once, and it is an error when it
-     * is invalid; one that comes out of a document is compiled when it differs from the last one, and an invalid one is a wrong type.
+     * The patterns of one place in a statement. A pattern that does not depend on the row is compiled once, and it is
+     * an error when it is invalid; one that comes out of a document is compiled when it differs from the last one, and
+     * an invalid one is a wrong type.
      */
     private static final class Patterns<P> {
         private final Compiler compiler;

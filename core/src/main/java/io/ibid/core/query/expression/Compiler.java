@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns bound expressions into closures. An expression over constants alone is computed here, once; what it warns about becomes a
- * warning of the statement. All expressions of a statement go through one compiler, which numbers its parameters and caches.
+ * Turns bound expressions into closures. An expression over constants alone is computed here, once; what it warns about
+ * becomes a warning of the statement. All expressions of a statement go through one compiler, which numbers its
+ * parameters and caches.
  */
 public final class Compiler {
     private final String text;

@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles what evaluates its parts a varying number of times: CASE, quantifiers, comprehensions, and the literals they resemble. */
+/**
+ * Compiles what evaluates its parts a varying number of times: CASE, quantifiers, comprehensions, and the literals they
+ * resemble.
+ */
 final class LoopCompiler {
     private final Compiler compiler;
     private int depth;
@@ -79,7 +82,10 @@ final class LoopCompiler {
         };
     }
 
-    /** Structs are built in the order of their names, so pairs whose names are written down are sorted once. Of equal names the last wins. */
+    /**
+     * Structs are built in the order of their names, so pairs whose names are written down are sorted once. Of equal
+     * names the last wins.
+     */
     private static List<Expression.Pair> sorted(List<Expression.Pair> pairs) {
         for (Expression.Pair pair : pairs) {
             if (!(pair.key() instanceof Expression.Literal(int at, Value.Text name))) {
@@ -182,7 +188,9 @@ final class LoopCompiler {
 
     private record CompiledLoop(Evaluator source, boolean within, int variable, int index) {
 
-        /** Runs over the source. What it answers, if anything, is the result instead: the source is nothing to run over. */
+        /**
+         * Runs over the source. What it answers, if anything, is the result instead: the source is nothing to run over.
+         */
         @Nullable
         Value run(Scope scope, Step step) {
             Value value = source.evaluate(scope);

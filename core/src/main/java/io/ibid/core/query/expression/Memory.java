@@ -5,8 +5,8 @@ import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.ParseBudget;
 
 /**
- * Accounts for what the operators of one execution keep in memory: sorts, groups and DISTINCT share one budget. The figures are
- * estimates of heap bytes; they are meant to stop a statement before it stops the process, not to be exact.
+ * Accounts for what the operators of one execution keep in memory: sorts, groups and DISTINCT share one budget. The
+ * figures are estimates of heap bytes; they are meant to stop a statement before it stops the process, not to be exact.
  */
 public final class Memory {
     /** Takes from the limits in steps, because they may be shared and so cost more to ask than a counter. */

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an execution stands: the rows at hand and everything expressions read. The cursors of a plan move it along; expressions only
- * read it, except that loops set their variables. Confined to one execution.
+ * Where an execution stands: the rows at hand and everything expressions read. The cursors of a plan move it along;
+ * expressions only read it, except that loops set their variables. Confined to one execution.
  */
 public final class Scope implements Invocation {
 
@@ -36,7 +36,10 @@ public final class Scope implements Invocation {
     /** Where the call of the running function stands in the statement. */
     int callAt;
 
-    /** By {@link #callAt}. One expression can hold the results of thousands of calls, so each call pays for its last one. */
+    /**
+     * By {@link #callAt}. One expression can hold the results of thousands of calls, so each call pays for its last
+     * one.
+     */
     private @Nullable Map<Integer, ParseBudget> parsed;
 
     /** The current group, where there is one. */
@@ -52,7 +55,9 @@ public final class Scope implements Invocation {
         this(layout, parameters, limits, new Object[layout.caches()]);
     }
 
-    /** @param caches may be shared by scopes with the same parameters, also between threads: its entries are immutable */
+    /**
+     * @param caches may be shared by scopes with the same parameters, also between threads: its entries are immutable
+     */
     public Scope(Layout layout, Value[] parameters, Limits limits, @Nullable Object[] caches) {
         rows = new Row[layout.terms()];
         variables = layout.variables() == 0 ? NONE : new Value[layout.variables()];
@@ -86,8 +91,8 @@ public final class Scope implements Invocation {
     }
 
     /**
-     * Accounts for the values that a comprehension builds. What an inner one has built counts until the outermost is done: a few loops in
-     * each other would otherwise fill any memory, or double a value with each level.
+     * Accounts for the values that a comprehension builds. What an inner one has built counts until the outermost is
+     * done: a few loops in each other would otherwise fill any memory, or double a value with each level.
      */
     void beginBuilding() {
         buildingDepth++;
@@ -99,8 +104,9 @@ public final class Scope implements Invocation {
     }
 
     /**
-     * The value, if it would fit into the statement's memory with each part standing there by itself. A literal may hold one value twice, and the
-     * next literal that one: it takes no space, but whoever writes or compares it has to go through all of it.
+     * The value, if it would fit into the statement's memory with each part standing there by itself. A literal may
+     * hold one value twice, and the next literal that one: it takes no space, but whoever writes or compares it has to
+     * go through all of it.
      */
     Value fitting(Value literal) {
         long bytes = Sizes.of(literal);

@@ -3,8 +3,9 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Value;
 
 /**
- * Numbers. Integers stay integers and become floats only when they overflow; with a float operand everything is a float. Division by
- * zero is NULL. Operands are neither NULL nor MISSING; for one that is no number the result is MISSING.
+ * Numbers. Integers stay integers and become floats only when they overflow; with a float operand everything is a
+ * float. Division by zero is NULL. Operands are neither NULL nor MISSING; for one that is no number the result is
+ * MISSING.
  */
 public final class Arithmetic {
 

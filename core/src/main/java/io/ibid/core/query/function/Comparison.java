@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The comparison operators. Two values compare when they are of one kind, where integers and floats are one; values of two kinds are
- * neither equal nor different, the answer is MISSING. Inside arrays and objects everything compares, by the total order.
+ * The comparison operators. Two values compare when they are of one kind, where integers and floats are one; values of
+ * two kinds are neither equal nor different, the answer is MISSING. Inside arrays and objects everything compares, by
+ * the total order.
  */
 public final class Comparison {
 

@@ -12,8 +12,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A date format in one of two styles: with a {@code %} it is read as {@code %Y-%m-%d}, otherwise as {@code YYYY-MM-DD}; the empty one is
- * ISO. What is no field stands for itself.
+ * A date format in one of two styles: with a {@code %} it is read as {@code %Y-%m-%d}, otherwise as {@code YYYY-MM-DD};
+ * the empty one is ISO. What is no field stands for itself.
  */
 final class DateFormat {
     private static final DateFormat ISO = new DateFormat(List.of());

@@ -14,8 +14,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions over dates. A date is an ISO text with a zone or a number of milliseconds since 1970; a result is of the kind that the
- * first date was, in its offset, unless a format or zone is given. What is no date gives MISSING.
+ * The functions over dates. A date is an ISO text with a zone or a number of milliseconds since 1970; a result is of
+ * the kind that the first date was, in its offset, unless a format or zone is given. What is no date gives MISSING.
  */
 final class DateFunctions {
 
@@ -171,7 +171,9 @@ final class DateFunctions {
                 : Value.of(time.getOffset().getTotalSeconds() / 60);
     }
 
-    /** A time as a result: by the format and zone that may stand at that place of the arguments, else as text or number. */
+    /**
+     * A time as a result: by the format and zone that may stand at that place of the arguments, else as text or number.
+     */
     private static Value result(
             String name, ZonedDateTime time, boolean asText, Value[] arguments, int formatIndex, Invocation in) {
         if (arguments.length <= formatIndex) {

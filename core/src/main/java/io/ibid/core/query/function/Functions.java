@@ -71,7 +71,9 @@ public final class Functions {
         return BY_NAME.values();
     }
 
-    /** The known name that resembles the given one, or that other languages have in its place; empty when there is none. */
+    /**
+     * The known name that resembles the given one, or that other languages have in its place; empty when there is none.
+     */
     public static String nearest(String name) {
         String elsewhere = ELSEWHERE.get(name);
         if (elsewhere != null) {

@@ -12,10 +12,15 @@ public interface Invocation {
     /** What {@code request_info()} answers, the same during one execution. */
     Value request();
 
-    /** Pays for the values that the function parses from a string. They count as the statement's memory until this call runs again. */
+    /**
+     * Pays for the values that the function parses from a string. They count as the statement's memory until this call
+     * runs again.
+     */
     ParseBudget parseBudget();
 
-    /** Counts an operand of the wrong type, for a warning at the end, and answers MISSING, which the function returns. */
+    /**
+     * Counts an operand of the wrong type, for a warning at the end, and answers MISSING, which the function returns.
+     */
     Value wrongType(String function);
 
     /** Counts a date without a zone, likewise. */

@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled LIKE pattern. The text between two {@code %} is a segment; the first is tied to the start, the last to the end, and each
- * between is taken at the first place where it fits. Taking the first place is never wrong, because what a {@code %} swallows does not
- * matter, so nothing is ever tried again and the time is at most text length times pattern length.
+ * A compiled LIKE pattern. The text between two {@code %} is a segment; the first is tied to the start, the last to the
+ * end, and each between is taken at the first place where it fits. Taking the first place is never wrong, because what
+ * a {@code %} swallows does not matter, so nothing is ever tried again and the time is at most text length times
+ * pattern length.
  */
 public final class LikePattern {
 

@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Estimates how many instructions RE2 makes of an expression, before it makes them. Repetitions are copies there, and nested ones
- * multiply: {@code ((a{1000}){1000}){1000}} would be a billion of them out of 24 characters. RE2 for Java does not guard against that.
+ * Estimates how many instructions RE2 makes of an expression, before it makes them. Repetitions are copies there, and
+ * nested ones multiply: {@code ((a{1000}){1000}){1000}} would be a billion of them out of 24 characters. RE2 for Java
+ * does not guard against that.
  */
 final class RegularExpressionSize {
     private static final Pattern BOUNDS = Pattern.compile("[0-9]{1,9}(,[0-9]{0,9})?");

@@ -7,8 +7,8 @@ import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Regular expressions for {@code regexp_like} and SIMILAR TO. RE2 because patterns come from outside: its time is linear in the text
- * whatever the pattern is, where a backtracking engine can be kept busy for ever.
+ * Regular expressions for {@code regexp_like} and SIMILAR TO. RE2 because patterns come from outside: its time is
+ * linear in the text whatever the pattern is, where a backtracking engine can be kept busy for ever.
  */
 public final class RegularExpressions {
 
@@ -20,7 +20,8 @@ public final class RegularExpressions {
     /**
      * Compiles an expression that is searched for anywhere in the text.
      *
-     * @param flags letters out of {@code icmnsx}; of {@code i} and {@code c} the later one counts, {@code n} is {@code s}
+     * @param flags letters out of {@code icmnsx}; of {@code i} and {@code c} the later one counts, {@code n} is
+     *     {@code s}
      * @return null when the expression or a flag is invalid
      */
     public static @Nullable Pattern compile(String expression, String flags) {
@@ -42,8 +43,8 @@ public final class RegularExpressions {
     }
 
     /**
-     * Compiles a SIMILAR TO pattern: {@code %} and {@code _} as in LIKE, {@code |}, brackets, groups and quantifiers as in regular
-     * expressions, tied to both ends of the text.
+     * Compiles a SIMILAR TO pattern: {@code %} and {@code _} as in LIKE, {@code |}, brackets, groups and quantifiers as
+     * in regular expressions, tied to both ends of the text.
      *
      * @return null when the pattern is invalid
      */

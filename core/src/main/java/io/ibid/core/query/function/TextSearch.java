@@ -3,8 +3,8 @@ package io.ibid.core.query.function;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Looks for a string in others. In linear time also where the text nearly fits everywhere (Knuth, Morris and Pratt, 1977), which the JDK's own
- * search does not promise. Immutable.
+ * Looks for a string in others. In linear time also where the text nearly fits everywhere (Knuth, Morris and Pratt,
+ * 1977), which the JDK's own search does not promise. Immutable.
  */
 final class TextSearch {
 

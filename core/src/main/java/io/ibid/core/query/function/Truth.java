@@ -3,8 +3,9 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Value;
 
 /**
- * Logic over TRUE, FALSE, NULL and MISSING. Any other value is a wrong type and counts as MISSING. The tables are those of SQL++, from
- * which DQL descends: FALSE decides AND, TRUE decides OR, and below that MISSING is stronger than NULL in AND and weaker in OR.
+ * Logic over TRUE, FALSE, NULL and MISSING. Any other value is a wrong type and counts as MISSING. The tables are those
+ * of SQL++, from which DQL descends: FALSE decides AND, TRUE decides OR, and below that MISSING is stronger than NULL
+ * in AND and weaker in OR.
  */
 public final class Truth {
 

@@ -7,21 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Conditions of the older language as DQL: {@code &&}, {@code ||}, {@code !}, {@code ==}, {@code !=}, {@code <}, {@code <=}, {@code >},
- * {@code >=}, {@code contains(list or text, value)}, {@code starts_with}, {@code ends_with}, {@code regex}, paths like {@code a.b['c-d'][0]},
- * and arguments as {@code $args.name}. {@code x == null} holds for an absent field too; every other comparison holds for none.
+ * Conditions of the older language as DQL: {@code &&}, {@code ||}, {@code !}, {@code ==}, {@code !=}, {@code <},
+ * {@code <=}, {@code >}, {@code >=}, {@code contains(list or text, value)}, {@code starts_with}, {@code ends_with},
+ * {@code regex}, paths like {@code a.b['c-d'][0]}, and arguments as {@code $args.name}. {@code x == null} holds for an
+ * absent field too; every other comparison holds for none.
  */
 public final class LegacyCondition {
 
     private LegacyCondition() {}
 
     /**
-     * The condition as DQL, in which an argument {@code $args.name} is the parameter {@code :name}. An argument that is null means the
-     * same as {@code null}.
+     * The condition as DQL, in which an argument {@code $args.name} is the parameter {@code :name}. An argument that is
+     * null means the same as {@code null}.
      *
      * @param arguments by name; the DQL is executed with the same ones
      * @param collection whose documents are asked, so that a field of the same name stays a field; empty for none
-     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} or {@code query/parameter}, with the place in the older text
+     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} or {@code query/parameter}, with the place
+     *     in the older text
      */
     public static String toDql(String text, Value.Struct arguments, String collection) {
         Expression condition = new LegacyParser(text, arguments, collection).condition();
@@ -39,7 +41,8 @@ public final class LegacyCondition {
     }
 
     /**
-     * The steps of a path of the older language: a string for each field name, and an integer for each list index. The first is a name.
+     * The steps of a path of the older language: a string for each field name, and an integer for each list index. The
+     * first is a name.
      *
      * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the place in the path
      */

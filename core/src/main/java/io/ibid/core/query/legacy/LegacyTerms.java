@@ -36,8 +36,9 @@ final class LegacyTerms {
     }
 
     /**
-     * Asks a list for an element, and a string for a part of it. A list that is known is written as IN, which an index can serve; one with
-     * null in it is not, because IN leaves it open whether a value that is none of the others is that null.
+     * Asks a list for an element, and a string for a part of it. A list that is known is written as IN, which an index
+     * can serve; one with null in it is not, because IN leaves it open whether a value that is none of the others is
+     * that null.
      */
     private static Expression contains(int at, Expression list, Expression element, Value.Struct arguments) {
         if (isPlainList(list, arguments)) {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The DQL for writes of the legacy APIs. Names are always quoted. A statement that changes one document takes its id as {@code :id}, and
- * its operand as {@code :value}.
+ * The DQL for writes of the legacy APIs. Names are always quoted. A statement that changes one document takes its id as
+ * {@code :id}, and its operand as {@code :value}.
  */
 public final class LegacyWrites {
     private LegacyWrites() {}
@@ -39,7 +39,10 @@ public final class LegacyWrites {
                 "APPLY " + field(collection, path) + operation + " BY :value");
     }
 
-    /** A field to write. It is qualified, because DQL would take a first name that equals the collection's for the collection. */
+    /**
+     * A field to write. It is qualified, because DQL would take a first name that equals the collection's for the
+     * collection.
+     */
     public static String field(String collection, Path path) {
         return path.keys().stream()
                 .map(LegacySelection::name)

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param rangesMax the most ranges of one index scan that are not single values
  * @param joinsMax the most joins of the statement
  * @param profile the statement answers its profile too
- * @param indexes the only indexes that may be used, and then rather than a scan of the collection; empty: none; null: any
+ * @param indexes the only indexes that may be used, and then rather than a scan of the collection; empty: none; null:
+ *     any
  */
 public record Directives(
         boolean indexScans,

@@ -10,7 +10,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * A condition on one field that depends on nothing else of its row, so that the values for which it is TRUE are known before any row is.
+ * A condition on one field that depends on nothing else of its row, so that the values for which it is TRUE are known
+ * before any row is.
  *
  * @param operands what the field is compared with
  * @param constant whether the operands depend on no row at all; otherwise on rows of earlier FROM terms
@@ -24,7 +25,9 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         LESS_EQUAL,
         GREATER,
         GREATER_EQUAL,
-        /** Not before the operand in the sort order, whatever its type: what {@code [field, …] > [operand, …]} requires. */
+        /**
+         * Not before the operand in the sort order, whatever its type: what {@code [field, …] > [operand, …]} requires.
+         */
         FROM,
         /** Not after the operand in the sort order, whatever its type. */
         UP_TO,
@@ -142,7 +145,10 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         };
     }
 
-    /** A bound that compares with nothing makes its half MISSING or NULL, and then the other half alone can only say FALSE. */
+    /**
+     * A bound that compares with nothing makes its half MISSING or NULL, and then the other half alone can only say
+     * FALSE.
+     */
     private Ranges between(Value low, Value high) {
         if (kind == Kind.BETWEEN) {
             return Truth.isAbsent(low) || Truth.isAbsent(high)

@@ -7,7 +7,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** The documents of a join side by side as an answer, each under its alias; decoded only when a caller asks for the value. */
+/**
+ * The documents of a join side by side as an answer, each under its alias; decoded only when a caller asks for the
+ * value.
+ */
 final class JoinedRow implements ResultRow {
     private final String[] aliases;
     private final @Nullable Row[] documents;

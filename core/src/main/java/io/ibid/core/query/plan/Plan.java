@@ -10,13 +10,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a statement gets its rows: a tree of operators, each fed by the one below it. Immutable; {@code Cursors} runs it. Each operator
- * moves the scope to its next row, so a pipeline that neither sorts nor groups keeps nothing.
+ * How a statement gets its rows: a tree of operators, each fed by the one below it. Immutable; {@code Cursors} runs it.
+ * Each operator moves the scope to its next row, so a pipeline that neither sorts nor groups keeps nothing.
  */
 public sealed interface Plan {
 
     /**
-     * The documents of the collection of FROM term number {@code index} whose ids lie in some spans, in the order of the ids or backwards.
+     * The documents of the collection of FROM term number {@code index} whose ids lie in some spans, in the order of
+     * the ids or backwards.
      *
      * @param documents roughly how many that are; NaN when nobody had to know
      */

@@ -100,7 +100,10 @@ public record Ranges(List<Range> list, boolean exact) {
                 : new Ranges(List.of(new Range(list.getFirst().low, list.getLast().high)), false);
     }
 
-    /** What all of one or more sets have in common. By halves, so that many small sets are not compared with one that grows. */
+    /**
+     * What all of one or more sets have in common. By halves, so that many small sets are not compared with one that
+     * grows.
+     */
     public static Ranges intersection(List<Ranges> sets) {
         int half = sets.size() / 2;
         return half == 0

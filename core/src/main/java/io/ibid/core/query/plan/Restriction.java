@@ -25,8 +25,8 @@ public sealed interface Restriction {
     }
 
     /**
-     * The values of the field without which the condition cannot be TRUE; null when any value will do. They are exact when the
-     * condition is TRUE for just these values, whatever the other fields are.
+     * The values of the field without which the condition cannot be TRUE; null when any value will do. They are exact
+     * when the condition is TRUE for just these values, whatever the other fields are.
      */
     default @Nullable Ranges ranges(Path path, Scope scope, int inListMax) {
         switch (this) {

@@ -8,7 +8,8 @@ import io.ibid.core.value.Value;
  *
  * @param strict writes are typed strictly ({@code dql_strict_mode})
  * @param selectStrict reads are typed strictly; follows {@code strict} when {@code dql_select_strict_mode} is null
- * @param objectDefault {@code dql_object_default}; has an effect only when {@code strict} is on and {@code selectStrict} is off
+ * @param objectDefault {@code dql_object_default}; has an effect only when {@code strict} is on and
+ *     {@code selectStrict} is off
  * @param restrictSubscriptions subscriptions may not have LIMIT or ORDER BY
  * @param directives what every statement is planned with unless it says otherwise ({@code dql_default_directives})
  */

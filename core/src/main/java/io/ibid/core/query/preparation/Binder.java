@@ -22,10 +22,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives names their meaning. The head of a path is, in this order, a variable of a loop around it, an alias of FROM, in ORDER BY an
- * alias of the projection, else a field; so the same text may mean different things in two statements, and after this class nobody
- * looks at names again. It also refuses what is misplaced: aggregates where there is no group, fields where there is no row, unknown
- * functions.
+ * Gives names their meaning. The head of a path is, in this order, a variable of a loop around it, an alias of FROM, in
+ * ORDER BY an alias of the projection, else a field; so the same text may mean different things in two statements, and
+ * after this class nobody looks at names again. It also refuses what is misplaced: aggregates where there is no group,
+ * fields where there is no row, unknown functions.
  */
 public final class Binder {
     private final String text;

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads directives: the JSON of a directive comment, of USE DIRECTIVES or of the settings. What is read last counts. */
+/**
+ * Reads directives: the JSON of a directive comment, of USE DIRECTIVES or of the settings. What is read last counts.
+ */
 public final class DirectiveReader {
     private static final List<String> NAMES = List.of(
             "#disable_index_scan",
@@ -43,8 +45,8 @@ public final class DirectiveReader {
     }
 
     /**
-     * The directives of one term: what is nearer to it overrides what is further away. From afar: the settings, the comment at the head
-     * of the statement, what that says of the collection, USE DIRECTIVES, USE INDEX.
+     * The directives of one term: what is nearer to it overrides what is further away. From afar: the settings, the
+     * comment at the head of the statement, what that says of the collection, USE DIRECTIVES, USE INDEX.
      *
      * @throws QueryException when one is no JSON object or of a wrong type
      */

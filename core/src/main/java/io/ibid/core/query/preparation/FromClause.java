@@ -22,9 +22,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The FROM clause of one SELECT: its terms in the order in which rows of them are looked for. That is the order in which they are
- * written, but that a RIGHT JOIN is a LEFT JOIN with its sides changed. Each condition is asked as early as its rows are there: an inner
- * join's ON and WHERE are one, but of an outer join ON chooses partners and WHERE chooses rows.
+ * The FROM clause of one SELECT: its terms in the order in which rows of them are looked for. That is the order in
+ * which they are written, but that a RIGHT JOIN is a LEFT JOIN with its sides changed. Each condition is asked as early
+ * as its rows are there: an inner join's ON and WHERE are one, but of an outer join ON chooses partners and WHERE
+ * chooses rows.
  */
 final class FromClause {
     private final Preparation preparation;

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The keys and aggregates of a grouped SELECT. Above a group there are no rows any more, so every expression there is rewritten: what is
- * written like a key becomes that key, an aggregate becomes its value, and if a field is left over the statement makes no sense.
+ * The keys and aggregates of a grouped SELECT. Above a group there are no rows any more, so every expression there is
+ * rewritten: what is written like a key becomes that key, an aggregate becomes its value, and if a field is left over
+ * the statement makes no sense.
  */
 public final class Grouping {
     private final String text;

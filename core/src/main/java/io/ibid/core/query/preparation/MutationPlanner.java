@@ -176,8 +176,8 @@ final class MutationPlanner {
     }
 
     /**
-     * Paths sort so that a path stands right before all that begin with it. So if one of two paths begins the other, either they are
-     * neighbours, or what stands between them collided with the first one already.
+     * Paths sort so that a path stands right before all that begin with it. So if one of two paths begins the other,
+     * either they are neighbours, or what stands between them collided with the first one already.
      */
     private void requireSingle(Path path, TreeSet<Path> paths, int at) {
         Path before = paths.floor(path);

@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The work between a parsed statement and its program, and what all parts of that work share. Lives as long as the preparation. */
+/**
+ * The work between a parsed statement and its program, and what all parts of that work share. Lives as long as the
+ * preparation.
+ */
 public final class Preparation {
     private final String text;
     private final StatementOptions options;

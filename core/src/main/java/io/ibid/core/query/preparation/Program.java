@@ -91,7 +91,9 @@ public sealed interface Program {
     /** {@code ALTER SYSTEM RESET}; the name is null for ALL. */
     record ResetParameter(int at, @Nullable String name) implements Program {}
 
-    /** {@code EXECUTE FUNCTION system_request_support_bundle(options)}; the options are null when there is no argument. */
+    /**
+     * {@code EXECUTE FUNCTION system_request_support_bundle(options)}; the options are null when there is no argument.
+     */
     record RequestSupportBundle(int at, @Nullable Compiled options) implements Program {
         public static final String NAME = "system_request_support_bundle";
     }

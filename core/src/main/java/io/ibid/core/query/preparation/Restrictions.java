@@ -16,8 +16,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in a bound condition what it says about single fields of one FROM term. Negations are carried down to the tests, which is right
- * in this logic too: {@code NOT (a AND b)} is TRUE where one of the two is FALSE, and {@code NOT (a < 1)} where {@code a >= 1}.
+ * Finds in a bound condition what it says about single fields of one FROM term. Negations are carried down to the
+ * tests, which is right in this logic too: {@code NOT (a AND b)} is TRUE where one of the two is FALSE, and
+ * {@code NOT (a < 1)} where {@code a >= 1}.
  */
 final class Restrictions {
     private final int term;
@@ -117,7 +118,10 @@ final class Restrictions {
                 : test;
     }
 
-    /** A comparison such as {@code [year, _id] > [:year, :id]}, with which keyset paging continues, bounds its first field. */
+    /**
+     * A comparison such as {@code [year, _id] > [:year, :id]}, with which keyset paging continues, bounds its first
+     * field.
+     */
     private Restriction keyset(List<Expression> fields, FieldTest.Kind comparison, List<Expression> bounds) {
         if (fields.isEmpty() || bounds.isEmpty() || !Compiler.isRowIndependent(bounds.getFirst())) {
             return Restriction.Opaque.INSTANCE;

@@ -202,7 +202,10 @@ public final class SelectPlanner {
         return items;
     }
 
-    /** What ends with a name is called like it, as {@code a.b} and {@code a[0].b}, anything else by its place in the list. */
+    /**
+     * What ends with a name is called like it, as {@code a.b} and {@code a[0].b}, anything else by its place in the
+     * list.
+     */
     private static String implicitName(Expression expression, int index) {
         return switch (expression) {
             case Expression.Names names -> names.names().getLast();

@@ -18,8 +18,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what the statement alone says of where the rows of one FROM term come from. A condition that says which ids are wanted becomes a
- * lookup of these; of all others it is found what an index could do for them.
+ * Finds what the statement alone says of where the rows of one FROM term come from. A condition that says which ids are
+ * wanted becomes a lookup of these; of all others it is found what an index could do for them.
  */
 final class SourcePlanner {
     private final Binder binder;
@@ -99,7 +99,8 @@ final class SourcePlanner {
     /**
      * Takes the first condition out that names ids; what it says is then said by the scan.
      *
-     * @param single only one that names a single id, which no index can beat; an inner term would look up a long list for each row
+     * @param single only one that names a single id, which no index can beat; an inner term would look up a long list
+     *     for each row
      */
     private Plan.@Nullable Ids takeIds(List<Expression> conditions, Restrictions restrictions, boolean single) {
         for (int i = 0; i < conditions.size(); i++) {

@@ -7,11 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads expressions by precedence climbing. {@link #parse(int)} reads an operand and then, as long as operators bind at least as
- * tight as asked, takes the tree so far for their left side. Tighter levels are greater numbers (docs/reference/dql.md, "Operators").
+ * Reads expressions by precedence climbing. {@link #parse(int)} reads an operand and then, as long as operators bind at
+ * least as tight as asked, takes the tree so far for their left side. Tighter levels are greater numbers
+ * (docs/reference/dql.md, "Operators").
  *
- * <p>Every method that returns a tree leaves its height in {@link #height}: a chain such as {@code a - b - c} grows without
- * recursion here but not in those who scan the tree later, so its height counts as nesting.
+ * <p>Every method that returns a tree leaves its height in {@link #height}: a chain such as {@code a - b - c} grows
+ * without recursion here but not in those who scan the tree later, so its height counts as nesting.
  */
 final class ExpressionParser {
     private static final int LEVEL_COMPARISON = 20;

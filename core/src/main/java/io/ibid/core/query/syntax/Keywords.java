@@ -1,8 +1,8 @@
 package io.ibid.core.query.syntax;
 
 /**
- * Finds the keyword that a word is, in any case and without allocating: an open hash table over lower-case ASCII. The hash is
- * computed by the lexer while it scans the word.
+ * Finds the keyword that a word is, in any case and without allocating: an open hash table over lower-case ASCII. The
+ * hash is computed by the lexer while it scans the word.
  */
 final class Keywords {
     private static final int SIZE = 512;

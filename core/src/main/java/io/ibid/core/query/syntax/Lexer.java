@@ -6,10 +6,11 @@ import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Cuts a statement into tokens. It keeps only where they are: the parser asks for the text of a name or literal when it needs it.
+ * Cuts a statement into tokens. It keeps only where they are: the parser asks for the text of a name or literal when it
+ * needs it.
  *
- * <p>Blanks and comments separate tokens and are dropped. A comment that begins with {@code /*+} or {@code --+} is a directive at
- * the start of the text or right after SELECT, and a plain comment anywhere else.
+ * <p>Blanks and comments separate tokens and are dropped. A comment that begins with {@code /*+} or {@code --+} is a
+ * directive at the start of the text or right after SELECT, and a plain comment anywhere else.
  */
 final class Lexer {
 

@@ -15,8 +15,8 @@ public final class Parser {
             (int) QueryThreshold.STATEMENT_NESTING_LEVELS.range().production();
 
     /**
-     * How deep a string may nest that is read wherever it comes up. A level takes up to 5 KB of stack, depending on what the compilers have made
-     * of this package; for more there should be space, see {@link #nestsDeeply}.
+     * How deep a string may nest that is read wherever it comes up. A level takes up to 5 KB of stack, depending on
+     * what the compilers have made of this package; for more there should be space, see {@link #nestsDeeply}.
      */
     public static final int SHALLOW = 64;
 
@@ -52,7 +52,10 @@ public final class Parser {
         return parser.whole(parser.command(null));
     }
 
-    /** Whether a string goes beyond {@link #SHALLOW}, so that it should be prepared where there is a megabyte or two of stack. */
+    /**
+     * Whether a string goes beyond {@link #SHALLOW}, so that it should be prepared where there is a megabyte or two of
+     * stack.
+     */
     public static boolean nestsDeeply(String text) {
         if (text.length() <= SHALLOW) {
             return false;
@@ -75,7 +78,10 @@ public final class Parser {
         return parser.whole(parser.expressions.parse());
     }
 
-    /** Parses a statement into a tree whose places are all 0, so that trees of differently laid out strings can be compared. */
+    /**
+     * Parses a statement into a tree whose places are all 0, so that trees of differently laid out strings can be
+     * compared.
+     */
     static Command parseWithoutPlaces(String text) {
         Parser parser = new Parser(text, false, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
         return parser.whole(parser.command(null));

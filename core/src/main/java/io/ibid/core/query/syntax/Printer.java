@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes expressions in one form: every operation in parentheses, every name in backticks, strings in double quotes. What it writes
- * parses to the same tree, so equal text means equal meaning. Plans show conditions so, and subscriptions travel so.
+ * Writes expressions in one form: every operation in parentheses, every name in backticks, strings in double quotes.
+ * What it writes parses to the same tree, so equal text means equal meaning. Plans show conditions so, and
+ * subscriptions travel so.
  */
 public final class Printer {
     private final StringBuilder out;
@@ -298,7 +299,10 @@ public final class Printer {
         out.append(')');
     }
 
-    /** Writes what navigation starts from; a path that continues behind parentheses would become a longer path without them. */
+    /**
+     * Writes what navigation starts from; a path that continues behind parentheses would become a longer path without
+     * them.
+     */
     private void base(Expression base) {
         switch (base) {
             case Expression.Names names -> parenthesised(names);
@@ -312,8 +316,8 @@ public final class Printer {
     }
 
     /**
-     * Writes the right side of IN, which may not begin with a parenthesis: that would make it a list. The left operands of operations
-     * cannot have needed parentheses there, so they get none.
+     * Writes the right side of IN, which may not begin with a parenthesis: that would make it a list. The left operands
+     * of operations cannot have needed parentheses there, so they get none.
      */
     private void unlisted(Expression array) {
         switch (array) {

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that cannot be run. Where a place is known, the first line of the message ends with {@code (line L, column C)},
- * counted from 1 in code points, and two more lines show it: the source line, cut to 80 around the place, and a caret below.
+ * A statement that cannot be run. Where a place is known, the first line of the message ends with
+ * {@code (line L, column C)}, counted from 1 in code points, and two more lines show it: the source line, cut to 80
+ * around the place, and a caret below.
  */
 public final class QueryException extends IbidException {
     private static final long serialVersionUID = 1L;
@@ -27,7 +28,8 @@ public final class QueryException extends IbidException {
      * An error at a place of a statement.
      *
      * @param text what is wrong, without prefix and place
-     * @param at the offset of the offending token in the source, in chars; the source's length when something is missing at its end
+     * @param at the offset of the offending token in the source, in chars; the source's length when something is
+     *     missing at its end
      */
     public static QueryException at(ErrorCode code, String text, String source, int at) {
         return at(code, text, source, at, null);

@@ -3,8 +3,8 @@ package io.ibid.core.query.syntax;
 import java.util.Locale;
 
 /**
- * What a token is. Words of the language come first, the hard-reserved ones before {@link #WORD}; the rest of them are names wherever
- * a name may stand.
+ * What a token is. Words of the language come first, the hard-reserved ones before {@link #WORD}; the rest of them are
+ * names wherever a name may stand.
  */
 public enum TokenKind {
     ALL(true),

@@ -80,8 +80,8 @@ final class TokenReader {
     }
 
     /**
-     * Whether a value begins that many places ahead, and nothing that continues with a field before it, as a minus or a bracket would. Names and
-     * parameters count.
+     * Whether a value begins that many places ahead, and nothing that continues with a field before it, as a minus or a
+     * bracket would. Names and parameters count.
      */
     boolean isValue(int ahead) {
         return switch (kind(ahead)) {
@@ -126,7 +126,9 @@ final class TokenReader {
         return anyWord();
     }
 
-    /** Reads the name behind a dot. A reserved word is one when it stands right there; else it begins what comes next. */
+    /**
+     * Reads the name behind a dot. A reserved word is one when it stands right there; else it begins what comes next.
+     */
     String member() {
         boolean adjacent = index > 0 && tokens.end(index - 1) == tokens.start(index);
         return adjacent ? freeName() : name();
@@ -236,7 +238,9 @@ final class TokenReader {
         return next.isName() || next == TokenKind.STRING_LITERAL || next == TokenKind.COLON || next == TokenKind.STAR;
     }
 
-    /** The refusal of what follows a statement; the word before it may be a mistyped clause that was taken for an alias. */
+    /**
+     * The refusal of what follows a statement; the word before it may be a mistyped clause that was taken for an alias.
+     */
     QueryException expectedEnd(int aliasIndex) {
         if (aliasIndex == index - 1 && aliasIndex > 0) {
             String meant = Hints.clause(word(aliasIndex));

@@ -2,7 +2,10 @@ package io.ibid.core.query.syntax;
 
 import java.util.Arrays;
 
-/** The tokens of one statement as parallel arrays: kind, first char, one past the last char. The last one is END_OF_TEXT. */
+/**
+ * The tokens of one statement as parallel arrays: kind, first char, one past the last char. The last one is
+ * END_OF_TEXT.
+ */
 final class Tokens {
     private TokenKind[] kinds;
     private int[] starts;

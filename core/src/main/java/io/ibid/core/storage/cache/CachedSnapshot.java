@@ -91,7 +91,10 @@ final class CachedSnapshot implements Snapshot {
         return at < 0 ? null : page.value(at).clone();
     }
 
-    /** To the end of the table, however narrow the scan: a page for each of a million values that a reader looks for would hold nothing. */
+    /**
+     * To the end of the table, however narrow the scan: a page for each of a million values that a reader looks for
+     * would hold nothing.
+     */
     PageReader reader(byte[] from) {
         byte[] end = Tables.end(from);
         return new PageReader(this, storage.scan(from, end, false), end);
@@ -104,7 +107,10 @@ final class CachedSnapshot implements Snapshot {
         }
     }
 
-    /** Backwards the storage scans itself. So it does when the scan would begin where nothing is known and there is no space for more. */
+    /**
+     * Backwards the storage scans itself. So it does when the scan would begin where nothing is known and there is no
+     * space for more.
+     */
     @Override
     public Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
         checkOpen();

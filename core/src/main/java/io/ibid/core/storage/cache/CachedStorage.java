@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage with a cache of what is read in some of its tables. Writes and syncs go to the storage itself; snapshots show exactly what its own
- * would. Confinement as in {@link Storage}.
+ * A storage with a cache of what is read in some of its tables. Writes and syncs go to the storage itself; snapshots
+ * show exactly what its own would. Confinement as in {@link Storage}.
  */
 public final class CachedStorage implements Storage {
     private final Storage storage;

@@ -5,7 +5,10 @@ import io.ibid.core.storage.SortedArrays;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 
-/** All entries of a storage with {@code from <= key < to}, at one moment. Immutable but for the mark that a caller looked at it. */
+/**
+ * All entries of a storage with {@code from <= key < to}, at one moment. Immutable but for the mark that a caller
+ * looked at it.
+ */
 final class Page {
     /** What an entry takes beside its key and value: the headers of two arrays, their padding, and two references. */
     private static final int ENTRY_BYTES = 48;

@@ -11,11 +11,13 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * The pages of the newest state, and how they follow the writes. Thread-safe.
  *
- * <p>Each write makes a new version. What a reader found in an older one is still true when nothing was written there since, and the last few
- * keys are remembered to tell. While a write is in flight nobody can know which state a new snapshot shows, so there is no version then.
+ * <p>Each write makes a new version. What a reader found in an older one is still true when nothing was written there
+ * since, and the last few keys are remembered to tell. While a write is in flight nobody can know which state a new
+ * snapshot shows, so there is no version then.
  *
- * <p>Without locks: the writer takes the state away, changes what it alone may change, and puts the next state there. Readers replace a state by
- * one that knows more; when it is another one meanwhile, their page is discarded, and whatever they saw of the writer's work with it.
+ * <p>Without locks: the writer takes the state away, changes what it alone may change, and puts the next state there.
+ * Readers replace a state by one that knows more; when it is another one meanwhile, their page is discarded, and
+ * whatever they saw of the writer's work with it.
  */
 final class PageCache {
     /** The state between two versions. */
@@ -24,7 +26,10 @@ final class PageCache {
     /** While there is space, one lookup in so many reads the whole page around what it looked for. */
     private static final int LOOKUPS_PER_PAGE = 4;
 
-    /** When the cache is full, one page in so many gets in. Scans more than it holds would else replace all of it for nothing. */
+    /**
+     * When the cache is full, one page in so many gets in. Scans more than it holds would else replace all of it for
+     * nothing.
+     */
     private static final int PAGES_PER_EXCHANGE = 32;
 
     /** Full is what lacks less than this part of its size. */
@@ -89,7 +94,10 @@ final class PageCache {
         return Objects.requireNonNull(state.get());
     }
 
-    /** Before the storage is written. The answer is for {@link #end}, if the write succeeds; if not, there is no version any more. */
+    /**
+     * Before the storage is written. The answer is for {@link #end}, if the write succeeds; if not, there is no version
+     * any more.
+     */
     Pages begin(Batch batch) {
         Pages before = state.getAndSet(new State(UNSETTLED, Pages.none())).pages();
         newest++;

@@ -23,8 +23,8 @@ final class PageReader implements AutoCloseable {
     }
 
     /**
-     * The page that begins at {@code from}, where no other knows anything, with so many entries at most. It ends where the next one begins, or in
-     * front of what cannot be read.
+     * The page that begins at {@code from}, where no other knows anything, with so many entries at most. It ends where
+     * the next one begins, or in front of what cannot be read.
      *
      * @throws IbidException {@code store/backend} when the first entry cannot be read
      */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pages that are known of one state of the storage, sorted and apart from each other. Immutable.
  *
- * <p>One flat array: a cache has a few thousand pages, and copying so many references takes less than the read that it follows.
+ * <p>One flat array: a cache has a few thousand pages, and copying so many references takes less than the read that it
+ * follows.
  */
 final class Pages {
     private static final Page[] NONE = {};
@@ -63,7 +64,10 @@ final class Pages {
         return high;
     }
 
-    /** With one more, which becomes one with its neighbours while they are small. Unchanged when parts of it are known already. */
+    /**
+     * With one more, which becomes one with its neighbours while they are small. Unchanged when parts of it are known
+     * already.
+     */
     Pages with(Page page) {
         int before = floor(page.from());
         int behind = before + 1;
@@ -96,7 +100,10 @@ final class Pages {
                 && Arrays.equals(first.to(), second.from());
     }
 
-    /** Without the first page from this place on that nobody has used for a round; without that at the place when it finds none soon. */
+    /**
+     * Without the first page from this place on that nobody has used for a round; without that at the place when it
+     * finds none soon.
+     */
     Pages without(int place, int looks) {
         int victim = Math.floorMod(place, pages.length);
         for (int i = 0; i < looks && pages[victim].takeUse(); i++) {

@@ -5,7 +5,10 @@ import io.ibid.core.error.IbidException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener whenever a storage meets damage. A listener that comes late hears of the last damage before it. Thread-safe. */
+/**
+ * Tells a listener whenever a storage meets damage. A listener that comes late hears of the last damage before it.
+ * Thread-safe.
+ */
 public final class DamageAlarm {
     private volatile Consumer<IbidException> listener = damage -> {};
     private volatile @Nullable IbidException last;

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a salvage has found in the files of a storage, and which keys that may have cost. A lost entry is missing afterwards, or an older
- * value of its key has taken its place. Confined to one thread.
+ * What a salvage has found in the files of a storage, and which keys that may have cost. A lost entry is missing
+ * afterwards, or an older value of its key has taken its place. Confined to one thread.
  */
 public final class DamageReport {
     private static final int FIRST_BYTES = 256;

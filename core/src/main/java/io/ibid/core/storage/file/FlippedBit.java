@@ -2,7 +2,10 @@ package io.ibid.core.storage.file;
 
 import java.util.function.BooleanSupplier;
 
-/** Finds a single flipped bit in checksummed bytes by trying each. Random damage of 4 KiB passes a CRC-32 this way once in 130,000 times. */
+/**
+ * Finds a single flipped bit in checksummed bytes by trying each. Random damage of 4 KiB passes a CRC-32 this way once
+ * in 130,000 times.
+ */
 public final class FlippedBit {
     public static final int NONE = -1;
 

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A flat set of named files. Thread-safe. Its {@code toString} names it in errors.
  *
- * <p>Callers never rename a file, open it twice at a time, or delete it while it is open. So a browser can implement this on a pool of
- * handles that it opens ahead.
+ * <p>Callers never rename a file, open it twice at a time, or delete it while it is open. So a browser can implement
+ * this on a pool of handles that it opens ahead.
  */
 public interface Folder {
 
@@ -29,9 +29,11 @@ public interface Folder {
     void force() throws IOException;
 
     /**
-     * Checks that a later process would find what was written here. A storage calls it after each fsync, before it confirms anything.
+     * Checks that a later process would find what was written here. A storage calls it after each fsync, before it
+     * confirms anything.
      *
-     * @throws io.ibid.core.storage.PermanentStorageException if others have removed, moved or replaced the folder or a file that was opened
+     * @throws io.ibid.core.storage.PermanentStorageException if others have removed, moved or replaced the folder or a
+     *     file that was opened
      */
     default void verify() throws IOException {}
 

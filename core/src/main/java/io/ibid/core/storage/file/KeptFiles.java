@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Copies of damaged files, for whoever investigates later. They lie in the store's folder as {@code kept-NAME.bak}, and an empty file
- * {@code kept-since-MS} dates them. A copy is made only where space is plenty.
+ * Copies of damaged files, for whoever investigates later. They lie in the store's folder as {@code kept-NAME.bak}, and
+ * an empty file {@code kept-since-MS} dates them. A copy is made only where space is plenty.
  */
 public final class KeptFiles {
     private static final String PREFIX = "kept-";
@@ -18,7 +18,10 @@ public final class KeptFiles {
 
     private KeptFiles() {}
 
-    /** Copies a file that is not open, unless it is absent, the disk is short of space, or the copies would exceed their bound. */
+    /**
+     * Copies a file that is not open, unless it is absent, the disk is short of space, or the copies would exceed their
+     * bound.
+     */
     public static void keep(Folder from, String name, Folder to) throws IOException {
         if (!from.names().contains(name)) {
             return;
@@ -53,7 +56,10 @@ public final class KeptFiles {
         }
     }
 
-    /** Dates new copies, and deletes expired ones. Returns when to call this again; {@link Long#MAX_VALUE} if nothing is kept. */
+    /**
+     * Dates new copies, and deletes expired ones. Returns when to call this again; {@link Long#MAX_VALUE} if nothing is
+     * kept.
+     */
     public static long expire(Folder folder, long nowMs) throws IOException {
         List<String> names = names(folder);
         if (names.isEmpty()) {

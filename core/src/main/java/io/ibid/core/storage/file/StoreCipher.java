@@ -1,6 +1,9 @@
 package io.ibid.core.storage.file;
 
-/** Protects every block, manifest and journal entry of a store: with authenticated encryption, or with a checksum alone. Thread-safe. */
+/**
+ * Protects every block, manifest and journal entry of a store: with authenticated encryption, or with a checksum alone.
+ * Thread-safe.
+ */
 public interface StoreCipher {
     int SALT_BYTES = 16;
 

@@ -6,12 +6,13 @@ import io.ibid.core.platform.Crc32c;
 /**
  * The unit of a journal's files: a sector, which most disks write whole or not at all.
  *
- * <p>So a block that a power cut has kept from the disk is what was there before: zeros, or a block of earlier use that still fits its
- * checksum. One that is neither is torn or damaged. Layout: checksum of everything behind it (4 bytes), how many blocks before this one
- * the first lies that was not certain to be on disk when this one was written (4), number (8), content.
+ * <p>So a block that a power cut has kept from the disk is what was there before: zeros, or a block of earlier use that
+ * still fits its checksum. One that is neither is torn or damaged. Layout: checksum of everything behind it (4 bytes),
+ * how many blocks before this one the first lies that was not certain to be on disk when this one was written (4),
+ * number (8), content.
  *
- * <p>Numbers are never given twice. A position in the journal is a block's number times {@link #CONTENT_BYTES} and a place in its
- * content.
+ * <p>Numbers are never given twice. A position in the journal is a block's number times {@link #CONTENT_BYTES} and a
+ * place in its content.
  */
 final class Block {
 

@@ -6,8 +6,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Empty files {@code doubt-NAME.mark}, which carry the {@linkplain Journal#doubts doubts} about a journal's files to the next process. A storage
- * deletes those files while it opens, and its process may end before the store has listed the doubts. Stateless.
+ * Empty files {@code doubt-NAME.mark}, which carry the {@linkplain Journal#doubts doubts} about a journal's files to
+ * the next process. A storage deletes those files while it opens, and its process may end before the store has listed
+ * the doubts. Stateless.
  */
 public final class DoubtMarks {
     private static final String PREFIX = "doubt-";

@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Entries in the order in which they were appended, each durable after a later {@link #sync}.
  *
- * <p>They gather in memory, and a sync writes and forces all of them at once; meanwhile nobody else touches the file, which would make the
- * disk slower. Entries that have found their {@link Home} for good are not needed any more, and their file is written again from its
- * beginning.
+ * <p>They gather in memory, and a sync writes and forces all of them at once; meanwhile nobody else touches the file,
+ * which would make the disk slower. Entries that have found their {@link Home} for good are not needed any more, and
+ * their file is written again from its beginning.
  *
- * <p>An append reserves the space of its entry first, so a full disk rejects the entry and leaves the journal intact. A failed write is
- * repeated by the next call. A failed fsync is never repeated, because the system may have dropped the pages and would report success:
- * the journal {@linkplain #isSuspect is suspect} then, and all calls fail until {@link #clear}.
+ * <p>An append reserves the space of its entry first, so a full disk rejects the entry and leaves the journal intact. A
+ * failed write is repeated by the next call. A failed fsync is never repeated, because the system may have dropped the
+ * pages and would report success: the journal {@linkplain #isSuspect is suspect} then, and all calls fail until
+ * {@link #clear}.
  *
- * <p>Thread-safe; an append waits for no disk unless it must extend a file, or {@code JOURNAL_BUFFER_BYTES} wait already.
+ * <p>Thread-safe; an append waits for no disk unless it must extend a file, or {@code JOURNAL_BUFFER_BYTES} wait
+ * already.
  */
 public final class Journal implements AutoCloseable {
 
@@ -35,26 +37,35 @@ public final class Journal implements AutoCloseable {
         /** The position up to which all entries are there and stay there, whatever happens. */
         long settled();
 
-        /** Brings there what was appended so far, because the journal has many files. A home that bounds the journal itself need not. */
+        /**
+         * Brings there what was appended so far, because the journal has many files. A home that bounds the journal
+         * itself need not.
+         */
         void settle();
 
         Lengths lengths();
     }
 
     /**
-     * A durable record, kept outside the journal, of its files and their least lengths. Without it a file that was cut off or deleted
-     * would look like a journal that ends there. Thread-safe.
+     * A durable record, kept outside the journal, of its files and their least lengths. Without it a file that was cut
+     * off or deleted would look like a journal that ends there. Thread-safe.
      */
     public interface Lengths {
         /** The noted lengths by file name. */
         Map<String, Long> noted();
 
-        /** Whether this record cannot be lost or outdated by itself, so that a file without a length holds nothing that is needed. */
+        /**
+         * Whether this record cannot be lost or outdated by itself, so that a file without a length holds nothing that
+         * is needed.
+         */
         default boolean areComplete() {
             return false;
         }
 
-        /** The position at which the noted files were begun, so that they must reach beyond it; negative if that is not known. */
+        /**
+         * The position at which the noted files were begun, so that they must reach beyond it; negative if that is not
+         * known.
+         */
         default long begin() {
             return -1;
         }
@@ -76,7 +87,9 @@ public final class Journal implements AutoCloseable {
     private static final class Group {
         final List<byte[]> entries;
         final long from;
-        /** Chosen by the first attempt. A repetition overwrites the same blocks, so that no block number occurs twice. */
+        /**
+         * Chosen by the first attempt. A repetition overwrites the same blocks, so that no block number occurs twice.
+         */
         @Nullable
         Segment segment;
 
@@ -137,11 +150,13 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Hands on what earlier processes have appended and not brought home; new entries follow behind all that was ever written.
+     * Hands on what earlier processes have appended and not brought home; new entries follow behind all that was ever
+     * written.
      *
-     * @return false: before the first {@link #append}, the home must keep {@link #next} as the position up to which it has everything,
-     *     and then {@link #clear} must be called
-     * @throws io.ibid.core.error.IbidException {@code store/corrupt}, naming the file, when one is damaged, too short or missing
+     * @return false: before the first {@link #append}, the home must keep {@link #next} as the position up to which it
+     *     has everything, and then {@link #clear} must be called
+     * @throws io.ibid.core.error.IbidException {@code store/corrupt}, naming the file, when one is damaged, too short
+     *     or missing
      */
     public boolean recover(Replay replay) throws IOException {
         long settled = home.settled();
@@ -174,8 +189,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries. Each later recovery
-     * reports the file too, until an entry is synced. So the first entry should record the doubts.
+     * A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries.
+     * Each later recovery reports the file too, until an entry is synced. So the first entry should record the doubts.
      */
     public List<String> doubts() {
         return doubts;
@@ -217,7 +232,10 @@ public final class Journal implements AutoCloseable {
         return Block.boundary(end);
     }
 
-    /** Deletes all files, because everything in them is at home, and so is the position {@link #next}. No append may run beside it. */
+    /**
+     * Deletes all files, because everything in them is at home, and so is the position {@link #next}. No append may run
+     * beside it.
+     */
     public void clear() throws IOException {
         synchronized (syncing) {
             synchronized (writing) {
@@ -318,14 +336,20 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Whether the current file has grown far beyond its size. The next one begins only after a sync that no write has overtaken. */
+    /**
+     * Whether the current file has grown far beyond its size. The next one begins only after a sync that no write has
+     * overtaken.
+     */
     public boolean isOversized() {
         synchronized (writing) {
             return segments.isCurrentOversized();
         }
     }
 
-    /** Whether an fsync has failed, so that the files may lack entries. These become durable only by reaching their home. */
+    /**
+     * Whether an fsync has failed, so that the files may lack entries. These become durable only by reaching their
+     * home.
+     */
     public boolean isSuspect() {
         return failure != null;
     }

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an earlier process has left in the files of a journal.
  *
- * <p>A process that was killed leaves whole blocks. A power cut may have kept any of the blocks from the disk that were written since the last
- * sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is seen by the blocks behind it: each says
- * which ones were certain to be on disk when it was written. Blocks that hold no needed entry may have any content.
+ * <p>A process that was killed leaves whole blocks. A power cut may have kept any of the blocks from the disk that were
+ * written since the last sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is
+ * seen by the blocks behind it: each says which ones were certain to be on disk when it was written. Blocks that hold
+ * no needed entry may have any content.
  *
- * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry, which is a torn write or
- * a damaged last commit; a file of another history, which a restore has left; and a file that is blank, or may be an older version.
+ * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry,
+ * which is a torn write or a damaged last commit; a file of another history, which a restore has left; and a file that
+ * is blank, or may be an older version.
  */
 final class JournalRecovery {
     /** A torn write spoils a page at most. */
@@ -79,7 +81,10 @@ final class JournalRecovery {
         runs.sort(Comparator.comparingLong(Run::first));
     }
 
-    /** A file's length is noted before any of its entries is acknowledged. So another file that shows acknowledged entries is foreign. */
+    /**
+     * A file's length is noted before any of its entries is acknowledged. So another file that shows acknowledged
+     * entries is foreign.
+     */
     private void dropUnnotedFiles(Map<String, Long> lengths, boolean areLengthsComplete) {
         List<SegmentScan> unnoted = files.stream()
                 .filter(file -> !lengths.containsKey(file.name) && !Segments.isOfFirstRelease(file.name))
@@ -165,7 +170,10 @@ final class JournalRecovery {
         }
     }
 
-    /** Where a file would have the first missing block: in line with the last whole block before it, or else at its start. */
+    /**
+     * Where a file would have the first missing block: in line with the last whole block before it, or else at its
+     * start.
+     */
     private long placeOf(long missing, SegmentScan file) {
         Run before = runs.stream()
                 .filter(run -> run.behind() <= missing)
@@ -178,7 +186,10 @@ final class JournalRecovery {
         return before.behind() == missing || file.badBlocksAt(at) > 0 ? at : 0;
     }
 
-    /** A file is noted only after one of its blocks is durable. So noted files that end where they began are those of an earlier process. */
+    /**
+     * A file is noted only after one of its blocks is durable. So noted files that end where they began are those of an
+     * earlier process.
+     */
     void checkAge(Set<String> noted, long begin) {
         if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
             noted.forEach(file -> add(doubts, file, OUTDATED));

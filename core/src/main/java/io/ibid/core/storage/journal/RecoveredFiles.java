@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The journal files of an earlier process, for a home that lacks the space to take all their entries at once. One thread at a time. */
+/**
+ * The journal files of an earlier process, for a home that lacks the space to take all their entries at once. One
+ * thread at a time.
+ */
 public final class RecoveredFiles {
     private final Folder folder;
     private final Journal.Home home;
@@ -19,7 +22,9 @@ public final class RecoveredFiles {
         this.ends = ends;
     }
 
-    /** The position that the home must reach before another file can be deleted; {@link Long#MAX_VALUE} if none is left. */
+    /**
+     * The position that the home must reach before another file can be deleted; {@link Long#MAX_VALUE} if none is left.
+     */
     public long firstEnd() {
         return ends.values().stream().reduce(Long.MAX_VALUE, Math::min);
     }

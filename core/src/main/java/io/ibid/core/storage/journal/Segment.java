@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * One file of a journal. It is filled with zeros ahead of what is written, and used again later: overwriting what is there spares
- * the disk the file's length and the map of its blocks, which takes a third of the time of a sync. For whoever writes.
+ * One file of a journal. It is filled with zeros ahead of what is written, and used again later: overwriting what is
+ * there spares the disk the file's length and the map of its blocks, which takes a third of the time of a sync. For
+ * whoever writes.
  */
 final class Segment {
 
@@ -72,7 +73,10 @@ final class Segment {
         return filled - used;
     }
 
-    /** Allocates space for so many more bytes. A full file is about to be replaced by the next, so then the disk is only checked. */
+    /**
+     * Allocates space for so many more bytes. A full file is about to be replaced by the next, so then the disk is only
+     * checked.
+     */
     void reserve(long bytes) throws IOException {
         if (bytes <= room()) {
             return;

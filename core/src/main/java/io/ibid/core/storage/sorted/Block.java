@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sorted entries that are searched without decoding them. Immutable.
  *
- * <p>Layout: the prefix that all keys share; the entries; the offset of each entry (2 bytes); their count (2 bytes). An entry is a varint
- * of twice the length of the key's suffix, plus 1 for a tombstone; the suffix; and the value, which ends where the next entry begins.
+ * <p>Layout: the prefix that all keys share; the entries; the offset of each entry (2 bytes); their count (2 bytes). An
+ * entry is a varint of twice the length of the key's suffix, plus 1 for a tombstone; the suffix; and the value, which
+ * ends where the next entry begins.
  */
 final class Block {
     private final byte[] bytes;

@@ -40,7 +40,9 @@ final class BlockBuilder {
         return bytes;
     }
 
-    /** Encodes the entries, of which there is at least one, and starts afresh. The result is valid until the next call. */
+    /**
+     * Encodes the entries, of which there is at least one, and starts afresh. The result is valid until the next call.
+     */
     Encoder finish() {
         byte[] first = keys.get(0);
         int mismatch = Arrays.mismatch(first, keys.get(keys.size() - 1));

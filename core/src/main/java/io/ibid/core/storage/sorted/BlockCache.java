@@ -5,13 +5,16 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the blocks that tables keep in memory, and evicts by the CLOCK algorithm. A table has a slot for each of its blocks, so a hit takes
- * no lock. Indexes and filters go before data, because every lookup needs them. Thread-safe.
+ * Bounds the blocks that tables keep in memory, and evicts by the CLOCK algorithm. A table has a slot for each of its
+ * blocks, so a hit takes no lock. Indexes and filters go before data, because every lookup needs them. Thread-safe.
  */
 final class BlockCache {
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    /** A full cache takes one data block in so many: reads of much more than it holds would replace all of it for nothing. */
+    /**
+     * A full cache takes one data block in so many: reads of much more than it holds would replace all of it for
+     * nothing.
+     */
     private static final int ADMISSION_INTERVAL = 16;
 
     /** Indexes and filters leave one part in so many to data. */

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Commits changes to the set of files, in the order that makes them safe: the new tables and their names are durable, then the manifest,
- * then readers see them, and last the old tables are deleted. A scratch store keeps its manifest in memory only. Thread-safe.
+ * Commits changes to the set of files, in the order that makes them safe: the new tables and their names are durable,
+ * then the manifest, then readers see them, and last the old tables are deleted. A scratch store keeps its manifest in
+ * memory only. Thread-safe.
  */
 final class Catalog implements Journal.Home, Journal.Lengths {
     private final TableFiles tables;
@@ -99,7 +100,9 @@ final class Catalog implements Journal.Home, Journal.Lengths {
         return manifest.flushed().offset();
     }
 
-    /** Does nothing: the writer freezes a memtable when its part of the journal is long, and that bounds the journal. */
+    /**
+     * Does nothing: the writer freezes a memtable when its part of the journal is long, and that bounds the journal.
+     */
     @Override
     public void settle() {}
 

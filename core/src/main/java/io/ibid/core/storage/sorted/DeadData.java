@@ -6,8 +6,8 @@ import io.ibid.core.threshold.TableThreshold;
 import java.util.List;
 
 /**
- * Decides whether a merge of dead data pays. A few small tombstones can hide most of a store's bytes, so this samples entries at even distances in
- * the files, and looks whether a newer layer hides them.
+ * Decides whether a merge of dead data pays. A few small tombstones can hide most of a store's bytes, so this samples
+ * entries at even distances in the files, and looks whether a newer layer hides them.
  */
 final class DeadData {
     private static final int SAMPLES = 128;
@@ -46,8 +46,8 @@ final class DeadData {
     }
 
     /**
-     * Finds the newest runs that are worth merging because scans spend much of their time on tombstones. The merge may write only so much
-     * for each tombstone, so it leaves out old runs of large values.
+     * Finds the newest runs that are worth merging because scans spend much of their time on tombstones. The merge may
+     * write only so much for each tombstone, so it leaves out old runs of large values.
      *
      * @param first the oldest run that may take part
      * @return the index of the oldest run to merge with all newer ones, or the count of runs if no merge pays

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes frozen memtables to tables, one at a time, and starts no table that cannot fit on the disk. Thread-safe.
  *
- * <p>A replayed memtable may hold the whole journal. On a short disk it is flushed in <i>pieces</i>: each has the batches of one journal
- * file, whose deletion then makes space for the next. Readers see the memtable on top of its pieces until the last one is committed.
+ * <p>A replayed memtable may hold the whole journal. On a short disk it is flushed in <i>pieces</i>: each has the
+ * batches of one journal file, whose deletion then makes space for the next. Readers see the memtable on top of its
+ * pieces until the last one is committed.
  */
 final class Flusher {
     /** What an entry takes besides its key and its value: its length, its offset, and its bits in the filter. */

@@ -4,8 +4,8 @@ import io.ibid.core.storage.file.FileCipher;
 import java.nio.ByteBuffer;
 
 /**
- * The place of a sealed block in a table's file. Each block follows a header of its length and a check word, by which a salvage finds the
- * data blocks without any index.
+ * The place of a sealed block in a table's file. Each block follows a header of its length and a check word, by which a
+ * salvage finds the data blocks without any index.
  *
  * @param length with the header and the tag
  */

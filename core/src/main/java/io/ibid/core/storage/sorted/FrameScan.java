@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a damaged table by the headers of its frames, so it needs neither the root nor an index. Confined to one thread. */
+/**
+ * Reads a damaged table by the headers of its frames, so it needs neither the root nor an index. Confined to one
+ * thread.
+ */
 final class FrameScan {
     private static final int SEARCH_BYTES = 4 << 10;
 

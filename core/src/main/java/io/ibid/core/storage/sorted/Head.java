@@ -67,8 +67,8 @@ final class Head {
     }
 
     /**
-     * Takes over a version. Snapshots with the same content move to it: a database always holds a snapshot of its last commit, which would
-     * otherwise keep merged files on the disk until the next commit.
+     * Takes over a version. Snapshots with the same content move to it: a database always holds a snapshot of its last
+     * commit, which would otherwise keep merged files on the disk until the next commit.
      */
     synchronized void install(Version version, Cause cause) {
         View old = view;
@@ -91,7 +91,10 @@ final class Head {
         return retainedBytes;
     }
 
-    /** Charges the store's account for the flushed memtables that snapshots keep. The states of one memtable share their entries. */
+    /**
+     * Charges the store's account for the flushed memtables that snapshots keep. The states of one memtable share their
+     * entries.
+     */
     synchronized long countRetained() {
         Map<Long, Long> weights = new TreeMap<>();
         retainers.clear();
@@ -110,7 +113,10 @@ final class Head {
         return bytes;
     }
 
-    /** The snapshots that keep flushed memtables, grouped by their oldest one. Groups and snapshots are ordered oldest first. */
+    /**
+     * The snapshots that keep flushed memtables, grouped by their oldest one. Groups and snapshots are ordered oldest
+     * first.
+     */
     synchronized Collection<List<SortedSnapshot>> snapshotsByOldestMemtable() {
         Map<Long, List<SortedSnapshot>> groups = new TreeMap<>();
         for (SortedSnapshot snapshot : retainers) {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns batches into sealed entries of the journal, and back. An entry is sealed under its number, so none can be dropped from the middle,
- * repeated or moved unnoticed. Confined to one thread at a time.
+ * Turns batches into sealed entries of the journal, and back. An entry is sealed under its number, so none can be
+ * dropped from the middle, repeated or moved unnoticed. Confined to one thread at a time.
  */
 final class LogCodec {
     private static final int PUT = 0;
@@ -48,7 +48,10 @@ final class LogCodec {
         });
     }
 
-    /** For a salvage: as {@link #open}, if up to so many entries before this one are lost. It tries each of their counts. */
+    /**
+     * For a salvage: as {@link #open}, if up to so many entries before this one are lost. It tries each of their
+     * counts.
+     */
     @Nullable
     Batch openBehindGap(byte[] entry, long end, long lostEntriesMax) {
         LogPosition before = position;

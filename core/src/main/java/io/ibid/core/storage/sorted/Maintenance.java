@@ -8,9 +8,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Schedules the background work of a store: flushes, merges, reclaiming and erasing. An idle store schedules nothing. Thread-safe. */
+/**
+ * Schedules the background work of a store: flushes, merges, reclaiming and erasing. An idle store schedules nothing.
+ * Thread-safe.
+ */
 final class Maintenance {
-    /** The pause after an erasure for each of its merge steps, so that frequent requests take about a tenth of a thread. */
+    /**
+     * The pause after an erasure for each of its merge steps, so that frequent requests take about a tenth of a thread.
+     */
     private static final int ERASE_PAUSE_MS_PER_STEP = 50;
 
     private static final int URGENT_DEAD_PERCENT = 3;
@@ -30,7 +35,10 @@ final class Maintenance {
     private final AtomicLong bytesSinceReview = new AtomicLong();
     private final AtomicBoolean isEraseRequested = new AtomicBoolean();
 
-    /** Held while a request is recorded, so that the end of an earlier erasure cannot overwrite it. Taken after {@code this}. */
+    /**
+     * Held while a request is recorded, so that the end of an earlier erasure cannot overwrite it. Taken after
+     * {@code this}.
+     */
     private final Object erasureRecord = new Object();
 
     private enum Erasure {
@@ -179,7 +187,10 @@ final class Maintenance {
         erasureSteps = 0;
     }
 
-    /** Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes pause. */
+    /**
+     * Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes
+     * pause.
+     */
     private void review() throws IOException {
         DiskThreshold.RECLAIM_DELAY_MS.expired();
         if (backoff.isPaused()) {

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps the {@link Manifest} in two files, without a rename. Each change is written and fsynced to one file and then to the other, and only
- * then does the store rely on it. So a power cut tears at most one copy, and either copy alone covers every acknowledged write. With slots
- * that alternate, damage to the newer one would pass for a torn write and roll the store back. Confined to one thread at a time.
+ * Keeps the {@link Manifest} in two files, without a rename. Each change is written and fsynced to one file and then to
+ * the other, and only then does the store rely on it. So a power cut tears at most one copy, and either copy alone
+ * covers every acknowledged write. With slots that alternate, damage to the newer one would pass for a torn write and
+ * roll the store back. Confined to one thread at a time.
  */
 final class ManifestFiles {
     static final List<String> NAMES = List.of("manifest-a", "manifest-b");
@@ -27,7 +28,9 @@ final class ManifestFiles {
     /** A longer file is damaged, and is not read into memory. */
     private static final int BYTES_MAX = 16 << 20;
 
-    /** The content of one file. The first copy of a manifest has an even sequence number, and the second has the next. */
+    /**
+     * The content of one file. The first copy of a manifest has an even sequence number, and the second has the next.
+     */
     record Copy(long sequence, Manifest manifest) {
         static final Copy UNREADABLE = new Copy(0, Manifest.EMPTY);
 
@@ -126,7 +129,10 @@ final class ManifestFiles {
         return new Copy(in.number(), Manifest.decode(in));
     }
 
-    /** For a salvage: replaces both copies, whatever they hold. Until the first is written, the newer of the old ones counts. */
+    /**
+     * For a salvage: replaces both copies, whatever they hold. Until the first is written, the newer of the old ones
+     * counts.
+     */
     void replace(Manifest manifest) throws IOException {
         List<Copy> copies = List.of(read(0), read(1));
         next = copies.get(0).sequence > copies.get(1).sequence ? 1 : 0;

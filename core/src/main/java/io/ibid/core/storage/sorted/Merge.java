@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes one run of several adjacent ones, in steps. Confined to one thread at a time.
  *
- * <p>Each output table is committed at once, and the floors of the inputs rise to the next key. So a merge needs little free space, and
- * can be abandoned at any point without losing its work. A table into whose range no other input has a key joins the output unchanged.
+ * <p>Each output table is committed at once, and the floors of the inputs rise to the next key. So a merge needs little
+ * free space, and can be abandoned at any point without losing its work. A table into whose range no other input has a
+ * key joins the output unchanged.
  */
 final class Merge implements AutoCloseable {
     /** A table below this part of the target size is rewritten in any case, so that small files do not pile up. */
     private static final int SMALL_TABLE_DIVISOR = 4;
 
-    /** A merge that has not finished keeps none of the last so many free bytes: the writes that evict data need them. */
+    /**
+     * A merge that has not finished keeps none of the last so many free bytes: the writes that evict data need them.
+     */
     private static final int RESERVED_BYTES = 16 << 20;
 
     private final TableFiles tables;

@@ -1,8 +1,9 @@
 package io.ibid.core.storage.sorted;
 
 /**
- * Spaces the retries of a merge that fails, because each may write until the disk is full. The pause is counted in reviews and doubles with
- * each failure. It ends early when free or dead bytes have grown, so that the merge may fit now. Confined to one thread at a time.
+ * Spaces the retries of a merge that fails, because each may write until the disk is full. The pause is counted in
+ * reviews and doubles with each failure. It ends early when free or dead bytes have grown, so that the merge may fit
+ * now. Confined to one thread at a time.
  */
 final class MergeBackoff {
     private static final int REVIEWS_MAX = 64;

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads several sources as one, through a binary heap. Of equal keys it shows that of the newest source. Confined to one thread. */
+/**
+ * Reads several sources as one, through a binary heap. Of equal keys it shows that of the newest source. Confined to
+ * one thread.
+ */
 final class MergedSources<S extends EntrySource> {
     private final List<S> sources;
     private final int direction;

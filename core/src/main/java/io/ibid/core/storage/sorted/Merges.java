@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Chooses merges and drives them. Thread-safe.
  *
- * <p>The policy is size-tiered: adjacent runs are merged when none of them dominates, so each rewrite moves an entry into a run that is
- * larger by a constant factor. Merges form a stack: a long one pauses for a merge of the runs that were flushed meanwhile.
+ * <p>The policy is size-tiered: adjacent runs are merged when none of them dominates, so each rewrite moves an entry
+ * into a run that is larger by a constant factor. Merges form a stack: a long one pauses for a merge of the runs that
+ * were flushed meanwhile.
  */
 final class Merges implements AutoCloseable {
     private static final int DOMINANT_PERCENT = 60;

@@ -9,15 +9,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Bounds the memtables and files that only old snapshots keep. A snapshot first <i>spills</i>: its memtables move to a table of its own. Where
- * that is too costly, the oldest snapshots expire. One that does not {@linkplain SortedSnapshot#allowExpiry allow} that only spills.
- * Thread-safe.
+ * Bounds the memtables and files that only old snapshots keep. A snapshot first <i>spills</i>: its memtables move to a
+ * table of its own. Where that is too costly, the oldest snapshots expire. One that does not
+ * {@linkplain SortedSnapshot#allowExpiry allow} that only spills. Thread-safe.
  */
 final class OldSnapshots {
-    /** Each snapshot spills a copy of its memtables. Of more snapshots that keep the same memtable, the oldest expire instead. */
+    /**
+     * Each snapshot spills a copy of its memtables. Of more snapshots that keep the same memtable, the oldest expire
+     * instead.
+     */
     private static final int SPILLS_PER_MEMTABLE = 8;
 
-    /** With less free space than this, old files stay until a write fails: short reads should survive on a nearly full disk. */
+    /**
+     * With less free space than this, old files stay until a write fails: short reads should survive on a nearly full
+     * disk.
+     */
     private static final long LOW_DISK_BYTES = 64 << 20;
 
     private static final String MEMORY = "memory";
@@ -96,7 +102,10 @@ final class OldSnapshots {
         return new View(view.sequence(), view.generation(), Memtable.EMPTY, Memtable.EMPTY, new Version(runs));
     }
 
-    /** Called after flushes and merges. A lone snapshot keeps its files unless they take more than is free, so a backup survives any merge. */
+    /**
+     * Called after flushes and merges. A lone snapshot keeps its files unless they take more than is free, so a backup
+     * survives any merge.
+     */
     void limitFiles() {
         List<SortedSnapshot> snapshots = head.snapshots();
         long keptBytes = keptFileBytes(snapshots);

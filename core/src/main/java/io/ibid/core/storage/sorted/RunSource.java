@@ -3,7 +3,9 @@ package io.ibid.core.storage.sorted;
 import io.ibid.core.storage.EntrySource;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link Run}. The first blocks after a seek come through the cache; a longer scan bypasses it and reads ahead. */
+/**
+ * Reads a {@link Run}. The first blocks after a seek come through the cache; a longer scan bypasses it and reads ahead.
+ */
 final class RunSource implements EntrySource {
     private static final int CACHED_BLOCKS = 2;
     private static final Block NO_BLOCK = new Block(new byte[2], 2);

@@ -9,9 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the live entries in a range of a {@link View}. After a failed read, the next call repeats it, so no entry is ever skipped.
+ * Scans the live entries in a range of a {@link View}. After a failed read, the next call repeats it, so no entry is
+ * ever skipped.
  *
- * <p>Another thread may {@link #detach} it from its view at any time, and delete the files under a read. It then seeks its position again.
+ * <p>Another thread may {@link #detach} it from its view at any time, and delete the files under a read. It then seeks
+ * its position again.
  */
 final class SortedCursor implements Cursor {
     private enum Phase {

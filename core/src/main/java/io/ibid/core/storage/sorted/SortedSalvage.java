@@ -22,10 +22,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs the files of a closed {@link SortedStorage} in place, so that it opens with all entries that can be read. One use.
+ * Repairs the files of a closed {@link SortedStorage} in place, so that it opens with all entries that can be read. One
+ * use.
  *
- * <p>Whole tables stay as they are. The intact blocks of the others, and the intact entries of the journal, go to new tables. One write of
- * the manifest then commits the salvage, and the next opening deletes the replaced files. After a crash before that, it starts again.
+ * <p>Whole tables stay as they are. The intact blocks of the others, and the intact entries of the journal, go to new
+ * tables. One write of the manifest then commits the salvage, and the next opening deletes the replaced files. After a
+ * crash before that, it starts again.
  */
 public final class SortedSalvage {
     /** The bytes that all searches for the number of an entry behind a gap may decrypt. */
@@ -71,10 +73,11 @@ public final class SortedSalvage {
     /**
      * Needs free space for the intact part of the damaged tables, and for the entries of the journal.
      *
-     * @param commitOf the number of the commit that a write completes, or 0. Without a manifest, only this tells which entries are flushed
+     * @param commitOf the number of the commit that a write completes, or 0. Without a manifest, only this tells which
+     *     entries are flushed
      * @param mark is asked once the report is complete, for a batch that takes effect together with the salvage
-     * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there is data but not one
-     *     block opens, as under a wrong key. The files then hold what they held before
+     * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there
+     *     is data but not one block opens, as under a wrong key. The files then hold what they held before
      */
     public static void repair(
             Folder folder,
@@ -85,7 +88,10 @@ public final class SortedSalvage {
         repair(folder, options, report, commitOf, mark, false);
     }
 
-    /** @param isKeyConfirmed whether the caller knows that the key is right. A store of which no block opens then becomes empty */
+    /**
+     * @param isKeyConfirmed whether the caller knows that the key is right. A store of which no block opens then
+     *     becomes empty
+     */
     public static void repair(
             Folder folder,
             StoreOptions options,

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of a {@link SortedStorage}. It may move to other files at any time, so each read retains the version that it uses. */
+/**
+ * A snapshot of a {@link SortedStorage}. It may move to other files at any time, so each read retains the version that
+ * it uses.
+ */
 final class SortedSnapshot implements Snapshot {
     private final Head head;
     private final Set<SortedCursor> cursors = new LinkedHashSet<>();
@@ -41,7 +44,8 @@ final class SortedSnapshot implements Snapshot {
     /**
      * Lets go of the old view, and makes the cursors let go of theirs.
      *
-     * @param next replaces {@code old} if that is still the view; its version is taken over in any case. Null to keep the view
+     * @param next replaces {@code old} if that is still the view; its version is taken over in any case. Null to keep
+     *     the view
      */
     synchronized void relocate(View old, @Nullable View next) {
         if (next != null) {

@@ -18,10 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage of immutable sorted files behind a journal. The caller creates the folder and keeps other processes out of it. Thread-safe.
+ * A storage of immutable sorted files behind a journal. The caller creates the folder and keeps other processes out of
+ * it. Thread-safe.
  *
- * <p>After an I/O error, as from a full disk, reads continue and each write tries again. After an unexpected failure the storage rejects
- * writes until it is reopened. Damage that a merge meets ends all background work, and writes continue until the memtable is full.
+ * <p>After an I/O error, as from a full disk, reads continue and each write tries again. After an unexpected failure
+ * the storage rejects writes until it is reopened. Damage that a merge meets ends all background work, and writes
+ * continue until the memtable is full.
  */
 public final class SortedStorage implements Storage {
     interface Work {
@@ -72,13 +74,17 @@ public final class SortedStorage implements Storage {
     /**
      * Opens the storage in the folder, or creates one. Files of others are left alone.
      *
-     * @throws IbidException {@code store/corrupt} if a file is damaged or missing, {@code store/backend} if the folder cannot be used
+     * @throws IbidException {@code store/corrupt} if a file is damaged or missing, {@code store/backend} if the folder
+     *     cannot be used
      */
     public static SortedStorage open(Folder folder, StoreOptions options) {
         return new SortedStorage(folder, options, true).start();
     }
 
-    /** Creates a storage without journal, manifest or fsync, for data that no later process reads. The caller deletes the folder. */
+    /**
+     * Creates a storage without journal, manifest or fsync, for data that no later process reads. The caller deletes
+     * the folder.
+     */
     public static SortedStorage scratch(Folder folder, StoreOptions options) {
         return new SortedStorage(folder, options, false).start();
     }
@@ -223,7 +229,10 @@ public final class SortedStorage implements Storage {
         }
     }
 
-    /** A bulk write adds runs. That pays if it would fill a memtable anyway, if there is little to merge with, or if merges wait. */
+    /**
+     * A bulk write adds runs. That pays if it would fill a memtable anyway, if there is little to merge with, or if
+     * merges wait.
+     */
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
         boolean pays = DiskThreshold.BULK_WRITE_BYTES.isReachedBy(bytes)
@@ -366,14 +375,17 @@ public final class SortedStorage implements Storage {
     }
 
     /**
-     * For a full disk: frees the journal, and dead data even if there is little. The caller performs the first steps of the merge, and the
-     * background the others. A failure is reported as a warning.
+     * For a full disk: frees the journal, and dead data even if there is little. The caller performs the first steps of
+     * the merge, and the background the others. A failure is reported as a warning.
      */
     public void reclaimSpace() {
         maintenance.reclaimNow();
     }
 
-    /** Moves a longer journal to tables, so that an opening after a kill has little to replay. A failure is reported as a warning. */
+    /**
+     * Moves a longer journal to tables, so that an opening after a kill has little to replay. A failure is reported as
+     * a warning.
+     */
     public void trimJournal(long bytesMax) {
         maintenance.trimJournal(bytesMax);
     }
@@ -411,7 +423,8 @@ public final class SortedStorage implements Storage {
      * Moves all writes to tables, so that the next opening replays nothing. If that fails, they stay in the journal.
      *
      * @throws IllegalStateException while snapshots are open; the storage then stays open
-     * @throws IbidException {@code store/backend} if the last writes could not be made durable; the storage is closed all the same
+     * @throws IbidException {@code store/backend} if the last writes could not be made durable; the storage is closed
+     *     all the same
      */
     @Override
     public void close() {

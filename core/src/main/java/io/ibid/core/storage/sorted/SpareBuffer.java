@@ -3,7 +3,10 @@ package io.ibid.core.storage.sorted;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Lends one array for a block, so that most reads allocate nothing. A thread that finds it taken gets a new one. Thread-safe. */
+/**
+ * Lends one array for a block, so that most reads allocate nothing. A thread that finds it taken gets a new one.
+ * Thread-safe.
+ */
 final class SpareBuffer {
     private static final int BYTES = 5 << 10;
 

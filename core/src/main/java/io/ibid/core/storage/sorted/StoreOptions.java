@@ -28,7 +28,10 @@ public record StoreOptions(
         return DiskThreshold.MEMTABLE_BYTES.cap(Math.min(memtableBytes, affordable));
     }
 
-    /** For the memtables that only old snapshots keep: four of them, and more where many stores make the memtables small. */
+    /**
+     * For the memtables that only old snapshots keep: four of them, and more where many stores make the memtables
+     * small.
+     */
     long retainedLimit() {
         return Math.max(memory.allowanceBytes(), memory.shareBytes() / 8);
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable file of sorted entries, of which there is at least one. Its data blocks are grouped into partitions, each with an index block
- * and a Bloom filter that are read on demand. Only the root, which lists the partitions, stays in memory. Thread-safe.
+ * An immutable file of sorted entries, of which there is at least one. Its data blocks are grouped into partitions,
+ * each with an index block and a Bloom filter that are read on demand. Only the root, which lists the partitions, stays
+ * in memory. Thread-safe.
  */
 final class Table {
     private static final int PARTITION_OVERHEAD_BYTES = 96;

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a table's file. It keeps the file open between reads only if the store has a descriptor to spare. Thread-safe. */
+/**
+ * Reads a table's file. It keeps the file open between reads only if the store has a descriptor to spare. Thread-safe.
+ */
 final class TableHandle {
     private final Folder folder;
     private final String name;

@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * The name of a table's file.
  *
- * @param recency the number of the newest flushed table whose data went into it; orders the files if the manifest is lost
+ * @param recency the number of the newest flushed table whose data went into it; orders the files if the manifest is
+ *     lost
  * @param number unique in the store
  */
 record TableName(long recency, long number) {

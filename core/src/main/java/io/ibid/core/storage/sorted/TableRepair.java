@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the tables of a closed store readable: corrects flipped bits in place, or else copies the intact blocks to a new table. */
+/**
+ * Makes the tables of a closed store readable: corrects flipped bits in place, or else copies the intact blocks to a
+ * new table.
+ */
 final class TableRepair {
     /** So many frames are searched in vain for a flipped bit. */
     private static final int FAILED_CORRECTIONS_MAX = 2;
@@ -136,7 +139,9 @@ final class TableRepair {
         }
     }
 
-    /** Without a key, a table of another history has valid frames, and only lacks the root that the manifest expects. */
+    /**
+     * Without a key, a table of another history has valid frames, and only lacks the root that the manifest expects.
+     */
     private boolean isAccountedFor(String name) {
         return report.sentences().stream().anyMatch(sentence -> sentence.startsWith("the file " + name + " "));
     }

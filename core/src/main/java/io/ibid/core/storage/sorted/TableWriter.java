@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Writes ascending entries to a new {@link Table}. Closing it before {@link #finish} deletes the file. Confined to one thread at a time. */
+/**
+ * Writes ascending entries to a new {@link Table}. Closing it before {@link #finish} deletes the file. Confined to one
+ * thread at a time.
+ */
 final class TableWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 

@@ -3,7 +3,10 @@ package io.ibid.core.storage.sorted;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The runs of a store at one time. It keeps their files from being deleted until its last user releases it. Thread-safe. */
+/**
+ * The runs of a store at one time. It keeps their files from being deleted until its last user releases it.
+ * Thread-safe.
+ */
 final class Version {
     /** Oldest first. */
     final List<Run> runs;

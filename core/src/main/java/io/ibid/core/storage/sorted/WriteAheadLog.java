@@ -13,9 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The journal of a durable store. The writer's monitor guards it, but {@link #sync} and {@link #syncs} may run on any thread. */
+/**
+ * The journal of a durable store. The writer's monitor guards it, but {@link #sync} and {@link #syncs} may run on any
+ * thread.
+ */
 final class WriteAheadLog implements AutoCloseable {
-    /** After a failure, writes resume once the journal can take this much, so that a disk with a few free bytes still counts as full. */
+    /**
+     * After a failure, writes resume once the journal can take this much, so that a disk with a few free bytes still
+     * counts as full.
+     */
     private static final int RESUME_BYTES = 128 << 10;
 
     private final Folder folder;
@@ -24,7 +30,10 @@ final class WriteAheadLog implements AutoCloseable {
     private final Journal journal;
     private LogCodec codec;
 
-    /** Whether this process has drawn the salt and emptied the journal. An earlier one may have used any nonce of its own salt. */
+    /**
+     * Whether this process has drawn the salt and emptied the journal. An earlier one may have used any nonce of its
+     * own salt.
+     */
     private boolean isStarted;
 
     private boolean isEmpty;
@@ -87,7 +96,10 @@ final class WriteAheadLog implements AutoCloseable {
         isStarted = true;
     }
 
-    /** Appends the batch, and then applies it. If only the first succeeds, a restart drops the entry before any other follows. */
+    /**
+     * Appends the batch, and then applies it. If only the first succeeds, a restart drops the entry before any other
+     * follows.
+     */
     void append(Batch batch, Runnable apply) throws IOException {
         isEmpty = false;
         try {
@@ -99,7 +111,9 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file. */
+    /**
+     * Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file.
+     */
     void syncIfOversized() throws IOException {
         if (isWritable() && journal.isOversized()) {
             journal.sync();

@@ -44,13 +44,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The second half of every change of state: a pure function of the change, the number of its commit and the state before. It
- * reaches neither the clock nor random numbers ({@code CoreArchitectureTest}), so every replica that applies the same changes in the same
- * order has the same state.
+ * The second half of every change of state: a pure function of the change, the number of its commit and the state
+ * before. It reaches neither the clock nor random numbers ({@code CoreArchitectureTest}), so every replica that applies
+ * the same changes in the same order has the same state.
  *
- * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on exactly this
- * state, as always on a peer, the result of the merge is known from deciding and is not worked out again. A {@link PlainDocument} that
- * is new here needs no merge at all.
+ * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on
+ * exactly this state, as always on a peer, the result of the merge is known from deciding and is not worked out again.
+ * A {@link PlainDocument} that is new here needs no merge at all.
  *
  * <p>One instance per change; confined to the holder of the write lock.
  */
@@ -371,7 +371,10 @@ public final class Apply {
         }
     }
 
-    /** Whether a document that is not here has left a retained copy or a purge record, with which a delta must be merged. */
+    /**
+     * Whether a document that is not here has left a retained copy or a purge record, with which a delta must be
+     * merged.
+     */
     private boolean hasPast(DocumentKey key) {
         return retained.toMerge(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
     }
@@ -502,7 +505,10 @@ public final class Apply {
                 : null;
     }
 
-    /** The deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was purged here. */
+    /**
+     * The deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was purged
+     * here.
+     */
     private @Nullable Delta purgedDeletion(IncomingUnit.Staged staged, Document here) {
         if (((Change.Unit) change).unit().reception().resurrects()) {
             return null;

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decided change of state. Applying it is a pure function of the change, the commit id and the state before, so a list of changes
- * gives every replica that applies it the same state. Immutable.
+ * A decided change of state. Applying it is a pure function of the change, the commit id and the state before, so a
+ * list of changes gives every replica that applies it the same state. Immutable.
  */
 public sealed interface Change extends Proposal {
 
@@ -53,7 +53,8 @@ public sealed interface Change extends Proposal {
     /**
      * A transaction of this database.
      *
-     * @param documents each document once, always the same; of a transaction larger than memory read from disk, until the next one begins
+     * @param documents each document once, always the same; of a transaction larger than memory read from disk, until
+     *     the next one begins
      */
     record Local(long hlc, Iterable<DocumentChange> documents, List<SidePut> sidePuts, NodeEffects node)
             implements Change {
@@ -63,13 +64,15 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes what the sender is
-     * behind on.
+     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes
+     * what the sender is behind on.
      *
      * @param accepted the positions of the deltas to merge, in the order of {@link IncomingUnit#open}
      * @param repeated the deltas of documents that have more than one
-     * @param behind positions of deltas that bring nothing, of documents of which more is known here than the sender has shown
-     * @param absent the accepted positions whose document was not here when it was decided; good only on the state {@code version}
+     * @param behind positions of deltas that bring nothing, of documents of which more is known here than the sender
+     *     has shown
+     * @param absent the accepted positions whose document was not here when it was decided; good only on the state
+     *     {@code version}
      * @param version the state that was decided on
      * @param late how many documents lacked something until now that what is shown depends on
      */
@@ -169,8 +172,8 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * The store continues as another one, and so under another actor: a peer knows a history under its id that it does not know itself.
-     * Of this node alone. Makes no commit.
+     * The store continues as another one, and so under another actor: a peer knows a history under its id that it does
+     * not know itself. Of this node alone. Makes no commit.
      */
     record Renewal(long hlc, StoreId storeId) implements Change {
 
@@ -239,8 +242,8 @@ public sealed interface Change extends Proposal {
     /**
      * Drops these users' retained copies of a document.
      *
-     * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release counts as another
-     *     eviction, since remote peers take this node to have what it sent
+     * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release
+     *     counts as another eviction, since remote peers take this node to have what it sent
      * @param keep what to keep of the copies, if they are delivered; null for nothing
      */
     record Release(

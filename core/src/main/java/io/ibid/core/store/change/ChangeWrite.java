@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one change to the storage, atomically and in bounded memory.
  *
- * <p>A small change is one batch. A large one is a {@link BulkWrite}, which writes each byte once. Where the storage has none, a change
- * that exceeds the memory of a batch is written in {@link Parts}.
+ * <p>A small change is one batch. A large one is a {@link BulkWrite}, which writes each byte once. Where the storage
+ * has none, a change that exceeds the memory of a batch is written in {@link Parts}.
  *
- * <p>A bulk write may reject an operation. From that batch on, the operation's whole table goes into parts, which keeps the order of the
- * operations on each key. These parts are stored by the same bulk write, whose commit is then the commit point.
+ * <p>A bulk write may reject an operation. From that batch on, the operation's whole table goes into parts, which keeps
+ * the order of the operations on each key. These parts are stored by the same bulk write, whose commit is then the
+ * commit point.
  *
  * <p>One use; holder of the write lock.
  */
@@ -130,7 +131,9 @@ public final class ChangeWrite implements AutoCloseable {
         return !parts.isEmpty();
     }
 
-    /** Completes the change: not yet durable when this returns, but certain. After a failure, another call continues. */
+    /**
+     * Completes the change: not yet durable when this returns, but certain. After a failure, another call continues.
+     */
     public void applyParts() {
         parts.finish();
     }

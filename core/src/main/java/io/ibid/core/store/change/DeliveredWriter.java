@@ -30,7 +30,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Adds {@link DeliveredEvictions}, and takes their copies out again. Part of {@link Apply}; one instance per change. */
+/**
+ * Adds {@link DeliveredEvictions}, and takes their copies out again. Part of {@link Apply}; one instance per change.
+ */
 final class DeliveredWriter {
     private final Image base;
     private final Batch batch;
@@ -122,7 +124,9 @@ final class DeliveredWriter {
         }
     }
 
-    /** Removes the document's copy, and returns it joined with the present user's retained copy, which it is to replace. */
+    /**
+     * Removes the document's copy, and returns it joined with the present user's retained copy, which it is to replace.
+     */
     Document take(DocumentKey key) {
         DeliveredEviction entry = Objects.requireNonNull(before.get(key));
         RetainedDocuments retained = new RetainedDocuments(base);

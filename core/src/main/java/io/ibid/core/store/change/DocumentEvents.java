@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that one write of a document can cause. Each is built once and shared by the feeds that report it, so the memory that a large
- * document needs does not grow with their number. Holder of the write lock.
+ * The events that one write of a document can cause. Each is built once and shared by the feeds that report it, so the
+ * memory that a large document needs does not grow with their number. Holder of the write lock.
  */
 final class DocumentEvents {
 
@@ -44,7 +44,10 @@ final class DocumentEvents {
         this.timeMs = timeMs;
     }
 
-    /** The kind of event for a feed that selects the document before the write, after it, or both; null if the feed sees no change. */
+    /**
+     * The kind of event for a feed that selects the document before the write, after it, or both; null if the feed sees
+     * no change.
+     */
     @Nullable
     Kind kind(boolean wasSelected, boolean isSelected) {
         if (wasSelected && isSelected) {

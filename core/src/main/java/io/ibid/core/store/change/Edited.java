@@ -8,7 +8,8 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What deciding has worked out about a document, to spare apply the same work: good only on exactly the state that was decided on.
+ * What deciding has worked out about a document, to spare apply the same work: good only on exactly the state that was
+ * decided on.
  *
  * @param image the state, with the actors' numbers that deciding has guessed
  * @param base the record before, null for none

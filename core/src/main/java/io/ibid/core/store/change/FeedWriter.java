@@ -24,15 +24,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the events of change feeds into the batch of the change that causes them: a transactional outbox. Part of {@link Apply}; one instance
- * per change.
+ * Writes the events of change feeds into the batch of the change that causes them: a transactional outbox. Part of
+ * {@link Apply}; one instance per change.
  *
- * <p><b>Retention.</b> An event that does not fit replaces all pending ones by one {@code requeryRequired}. That only moves a position. Each
- * new event then removes at least its own size of old ones, so the events on disk stay within the retention, and no write pays for more than it
- * adds.
+ * <p><b>Retention.</b> An event that does not fit replaces all pending ones by one {@code requeryRequired}. That only
+ * moves a position. Each new event then removes at least its own size of old ones, so the events on disk stay within
+ * the retention, and no write pays for more than it adds.
  *
- * <p><b>Backfill.</b> A feed with a backfill reports each document as it was at the feed's creation, and then every change. If a document
- * changes before the scan reaches it, its old value is reported here, and the scan skips it by its commit.
+ * <p><b>Backfill.</b> A feed with a backfill reports each document as it was at the feed's creation, and then every
+ * change. If a document changes before the scan reaches it, its old value is reported here, and the scan skips it by
+ * its commit.
  */
 final class FeedWriter {
     private final FeedSet before;

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit as a session has staged it, up to its CUT: deltas that are applied all together or not at all. Read by the holder of the
- * write lock, while the session leaves it alone; it is scanned more than once and never held in memory as a whole.
+ * A unit as a session has staged it, up to its CUT: deltas that are applied all together or not at all. Read by the
+ * holder of the write lock, while the session leaves it alone; it is scanned more than once and never held in memory as
+ * a whole.
  */
 public interface IncomingUnit {
 
@@ -34,8 +35,8 @@ public interface IncomingUnit {
     }
 
     /**
-     * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT: its delta must then build on
-     * what is really here, not on deltas staged before.
+     * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT: its delta must
+     * then build on what is really here, not on deltas staged before.
      */
     default boolean isForgottenUnseen(DocumentKey key) {
         return false;

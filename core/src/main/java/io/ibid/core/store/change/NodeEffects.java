@@ -1,7 +1,8 @@
 package io.ibid.core.store.change;
 
 /**
- * What a decision means for this node alone; it is written in the batch of the change, but is no part of what replicas agree on.
+ * What a decision means for this node alone; it is written in the batch of the change, but is no part of what replicas
+ * agree on.
  *
  * @param lease the time up to which the hybrid clock may run without another lease, 0: as it is
  * @param epoch the epoch that this store writes under from now on, -1: as it is; a new one makes most stubs obsolete

@@ -7,7 +7,10 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of one part of a change, or of an entry of a replicated log: its writes, one behind the other (docs/internals/storage.md). Stateless. */
+/**
+ * The bytes of one part of a change, or of an entry of a replicated log: its writes, one behind the other
+ * (docs/internals/storage.md). Stateless.
+ */
 public final class PartCodec {
 
     private static final int PUT = 0;

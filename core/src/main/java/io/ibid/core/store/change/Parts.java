@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A redo log in the store itself, by which a change that exceeds one batch is still one commit.
  *
- * <p>The writes are first staged in the table of parts, which no reader looks at. One fsynced entry of the metadata is the commit point.
- * Batches of bounded size then apply a few parts each and remove exactly these; the last batch removes the entry as well. Readers keep the
- * earlier snapshot until that batch is durable. Opening a store that has the entry applies the remaining parts, and opening one without
- * it removes them. A part is a list of finished writes, so recovery decides nothing anew.
+ * <p>The writes are first staged in the table of parts, which no reader looks at. One fsynced entry of the metadata is
+ * the commit point. Batches of bounded size then apply a few parts each and remove exactly these; the last batch
+ * removes the entry as well. Readers keep the earlier snapshot until that batch is durable. Opening a store that has
+ * the entry applies the remaining parts, and opening one without it removes them. A part is a list of finished writes,
+ * so recovery decides nothing anew.
  *
  * <p>One use; holder of the write lock.
  */
@@ -55,7 +56,9 @@ public final class Parts {
         return StoreThreshold.COMMIT_PART_BYTES.isReachedBy(batch.weight());
     }
 
-    /** Turns the batch into parts, and drops each operation once it is in one, so that the batch is not in memory twice. */
+    /**
+     * Turns the batch into parts, and drops each operation once it is in one, so that the batch is not in memory twice.
+     */
     void stage(Batch batch, Consumer<Batch> write) {
         ArrayDeque<Batch.Operation> operations = new ArrayDeque<>(batch.take());
         Batch staged = new Batch();
@@ -92,7 +95,9 @@ public final class Parts {
         }
     }
 
-    /** Removes the parts of a change that has failed. If the storage refuses that too, {@link #recover} removes them. */
+    /**
+     * Removes the parts of a change that has failed. If the storage refuses that too, {@link #recover} removes them.
+     */
     void discard(Throwable cause) {
         if (!isEmpty()) {
             try {

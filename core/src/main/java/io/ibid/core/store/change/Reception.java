@@ -8,8 +8,8 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.Value;
 
 /**
- * What a store takes from others: documents that it holds already, and those that one of its own subscriptions selects. Asked by the
- * holder of the write lock, about documents that it does not hold unless said otherwise.
+ * What a store takes from others: documents that it holds already, and those that one of its own subscriptions selects.
+ * Asked by the holder of the write lock, about documents that it does not hold unless said otherwise.
  */
 public interface Reception {
 
@@ -56,12 +56,18 @@ public interface Reception {
         return false;
     }
 
-    /** Whether the change index keeps the commit of this store's last write of a document. Only a device has to deliver that separately. */
+    /**
+     * Whether the change index keeps the commit of this store's last write of a document. Only a device has to deliver
+     * that separately.
+     */
     default boolean tracksOwnCommits() {
         return false;
     }
 
-    /** Whether the sender may learn which version of the document is here. Only asked where it may not change the document. */
+    /**
+     * Whether the sender may learn which version of the document is here. Only asked where it may not change the
+     * document.
+     */
     default boolean mayReveal(DocumentKey key) {
         return true;
     }
@@ -88,8 +94,8 @@ public interface Reception {
     boolean selects(String collection, Row row);
 
     /**
-     * Whether the last values of a deleted document decide that a subscription would have selected it. Only asked where the interest is
-     * {@link Interest#SOME}.
+     * Whether the last values of a deleted document decide that a subscription would have selected it. Only asked where
+     * the interest is {@link Interest#SOME}.
      */
     boolean selectsDeleted(DocumentKey key, Value.Struct last);
 

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What was not taken of what others have sent: how many changes for which reason, and one document as an example where that is a sign of
- * something wrong. Filled by the holder of the write lock, read on the loop afterwards.
+ * What was not taken of what others have sent: how many changes for which reason, and one document as an example where
+ * that is a sign of something wrong. Filled by the holder of the write lock, read on the loop afterwards.
  */
 public final class Refusals {
 
@@ -85,7 +85,10 @@ public final class Refusals {
         }
     }
 
-    /** A change of the document has passed. If another one was refused in the same unit, only a retry tells which of them is newer. */
+    /**
+     * A change of the document has passed. If another one was refused in the same unit, only a retry tells which of
+     * them is newer.
+     */
     public void passed(DocumentKey key) {
         documents.computeIfPresent(key, (same, refused) -> new Refused(refused.reason(), refused.heldHlc(), 0));
     }

@@ -5,9 +5,9 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
- * When field removals are forgotten: beyond the newest sixteen of a document, and after a day. It is safe at any time; whoever was
- * away for longer gets the whole document instead of a part. Stateless, and a function of the document and the time alone, because
- * replicas must agree on it.
+ * When field removals are forgotten: beyond the newest sixteen of a document, and after a day. It is safe at any time;
+ * whoever was away for longer gets the whole document instead of a part. Stateless, and a function of the document and
+ * the time alone, because replicas must agree on it.
  */
 public final class Removals {
 

@@ -5,9 +5,9 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * Which deltas of a unit belong to one document, by their positions: chains, at four bytes a delta. When everything changes during a long
- * download, everything comes twice; so such documents are put together one after the other, not held side by side. Filled while the unit is
- * decided on.
+ * Which deltas of a unit belong to one document, by their positions: chains, at four bytes a delta. When everything
+ * changes during a long download, everything comes twice; so such documents are put together one after the other, not
+ * held side by side. Filled while the unit is decided on.
  */
 public final class Repetitions {
     private final BitSet followed = new BitSet();

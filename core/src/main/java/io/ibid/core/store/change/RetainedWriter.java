@@ -20,7 +20,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the table of {@link RetainedDocuments}, for each document at most one release and then one new copy. Part of {@link Apply}; one instance per change. */
+/**
+ * Writes the table of {@link RetainedDocuments}, for each document at most one release and then one new copy. Part of
+ * {@link Apply}; one instance per change.
+ */
 final class RetainedWriter {
     private final Image base;
     private final RetainedDocuments before;
@@ -95,7 +98,10 @@ final class RetainedWriter {
         }
     }
 
-    /** Updates the order, sizes and references for the loss of these users' copies and for a new one. Returns the copies after that. */
+    /**
+     * Updates the order, sizes and references for the loss of these users' copies and for a new one. Returns the copies
+     * after that.
+     */
     private List<Copy> replace(DocumentKey key, List<Integer> users, @Nullable Copy added) {
         int collection = number(key);
         Size size = changedSizes.computeIfAbsent(

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the tables that belong to a document in step with it: the record, its one entry in the change index, the expiry of its
- * tombstone, what its eviction left, the counts. Part of {@link Apply}; one instance per change.
+ * Keeps the tables that belong to a document in step with it: the record, its one entry in the change index, the expiry
+ * of its tombstone, what its eviction left, the counts. Part of {@link Apply}; one instance per change.
  */
 final class TableWriter {
 
@@ -167,7 +167,10 @@ final class TableWriter {
         }
     }
 
-    /** Once a document is written again, the change index says so instead; its stub stays until all that was forgotten is back. */
+    /**
+     * Once a document is written again, the change index says so instead; its stub stays until all that was forgotten
+     * is back.
+     */
     private void settleEviction(
             int collection, DocumentId id, @Nullable Record record, @Nullable Stub local, Supplier<VersionVector> vv) {
         Eviction before = base.eviction(collection, id);
@@ -251,7 +254,9 @@ final class TableWriter {
         }
     }
 
-    /** Replaces an entry of the table of evictions. Both arguments are as in the epoch in which the change was decided. */
+    /**
+     * Replaces an entry of the table of evictions. Both arguments are as in the epoch in which the change was decided.
+     */
     private void put(int collection, DocumentId id, @Nullable Eviction before, Eviction after) {
         byte[] key = Keys.evicted(collection, id);
         boolean exists = before != null && !inThisEpoch(before).isVoid();

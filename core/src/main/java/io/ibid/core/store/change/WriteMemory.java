@@ -3,7 +3,10 @@ package io.ibid.core.store.change;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.threshold.StoreThreshold;
 
-/** The memory of one thing that grows while it is written: a transaction, or the batch of a commit. Holder of the write lock. */
+/**
+ * The memory of one thing that grows while it is written: a transaction, or the batch of a commit. Holder of the write
+ * lock.
+ */
 public final class WriteMemory {
 
     private final MemoryAccount account;

@@ -11,7 +11,10 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 
-/** Checks the table of attachments as far as it stands by itself; the contents are checked where their bytes are. One use. */
+/**
+ * Checks the table of attachments as far as it stands by itself; the contents are checked where their bytes are. One
+ * use.
+ */
 final class BlobCheck {
     private static final String TABLE = "attachments";
 

@@ -23,10 +23,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans every table of a store and names what does not fit: entries that cannot be read, and tables that do not agree with each
- * other. Reads each entry about twice and keeps nothing in memory but what it found.
+ * Scans every table of a store and names what does not fit: entries that cannot be read, and tables that do not agree
+ * with each other. Reads each entry about twice and keeps nothing in memory but what it found.
  *
- * <p>It cannot know what a value should be: bytes that changed and still make sense are for the storage's own checksums to find.
+ * <p>It cannot know what a value should be: bytes that changed and still make sense are for the storage's own checksums
+ * to find.
  */
 public final class Check {
 
@@ -44,7 +45,8 @@ public final class Check {
      * Checks a store.
      *
      * @return what is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is
-     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to say about itself
+     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to
+     *     say about itself
      */
     public static List<Finding> run(Snapshot snapshot) {
         Check check = new Check(snapshot);
@@ -55,9 +57,11 @@ public final class Check {
     }
 
     /**
-     * Reads the small tables that opening a database reads, and returns why one of their entries cannot be decoded; null if all can.
+     * Reads the small tables that opening a database reads, and returns why one of their entries cannot be decoded;
+     * null if all can.
      *
-     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to say about itself
+     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to
+     *     say about itself
      */
     public static @Nullable String problemOfOpening(Storage storage) {
         try (Snapshot snapshot = storage.snapshot()) {

@@ -21,8 +21,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of a store during a {@link Rebuild}. A <i>step</i> reads one snapshot, and its writes become visible with {@link #endStep}.
- * A loss is written in the same batch as the removals that were made with it, so a crash drops nothing unlisted. Confined to one thread.
+ * The tables of a store during a {@link Rebuild}. A <i>step</i> reads one snapshot, and its writes become visible with
+ * {@link #endStep}. A loss is written in the same batch as the removals that were made with it, so a crash drops
+ * nothing unlisted. Confined to one thread.
  */
 public final class DamagedTables implements AutoCloseable {
     private final Storage storage;

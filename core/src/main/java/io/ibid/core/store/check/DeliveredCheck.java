@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/** Checks that the copies, references, doubts and totals of the delivered evictions agree with their entries. One use. */
+/**
+ * Checks that the copies, references, doubts and totals of the delivered evictions agree with their entries. One use.
+ */
 final class DeliveredCheck {
     private final Check check;
     private final Image image;

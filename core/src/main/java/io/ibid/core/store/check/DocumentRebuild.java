@@ -22,7 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link Rebuild} that drops unsound documents, evictions and retained copies, and adds the entries that the others lack. One use. */
+/**
+ * The part of a {@link Rebuild} that drops unsound documents, evictions and retained copies, and adds the entries that
+ * the others lack. One use.
+ */
 final class DocumentRebuild {
     private final DamagedTables tables;
 
@@ -86,7 +89,10 @@ final class DocumentRebuild {
         keep(owner.collection(), record);
     }
 
-    /** Releasing a retained copy also leaves an eviction's entry, but keeps the stored document and its place in the change index. */
+    /**
+     * Releasing a retained copy also leaves an eviction's entry, but keeps the stored document and its place in the
+     * change index.
+     */
     private boolean wasEvicted(Owner owner, long commit, long evictedAt) {
         return tables.snapshot().get(owner.changeKey(evictedAt)) != null
                 || (tables.mayHaveLost(Keys.DOCUMENTS) && tables.snapshot().get(owner.changeKey(commit)) == null);

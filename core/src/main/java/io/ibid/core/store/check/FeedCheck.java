@@ -11,7 +11,10 @@ import io.ibid.core.value.ByteReader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks that the definitions of change feeds can be read, and that each outbox has exactly the events that it counts. One use. */
+/**
+ * Checks that the definitions of change feeds can be read, and that each outbox has exactly the events that it counts.
+ * One use.
+ */
 final class FeedCheck {
     static final String TABLE = "feeds";
 

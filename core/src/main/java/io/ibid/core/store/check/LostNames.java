@@ -12,8 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Fills the gaps of the dictionaries with placeholders, so that the numbers behind a gap keep their meaning. A record that uses a
- * placeholder is dropped. Stateless.
+ * Fills the gaps of the dictionaries with placeholders, so that the numbers behind a gap keep their meaning. A record
+ * that uses a placeholder is dropped. Stateless.
  */
 final class LostNames {
     private static final String COLLECTION = "__lost_";

@@ -10,7 +10,10 @@ import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import java.util.Arrays;
 
-/** Checks the parts of a change that a crash has left half written, which must all be there, and that there are none without. Stateless. */
+/**
+ * Checks the parts of a change that a crash has left half written, which must all be there, and that there are none
+ * without. Stateless.
+ */
 final class PartCheck {
 
     private static final String TABLE = "parts";

@@ -21,12 +21,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a sound store of the entries that a damaged one has left, in place. Its steps are {@link #metadata}, {@link #documents} and {@link
+ * Makes a sound store of the entries that a damaged one has left, in place. Its steps are {@link #metadata},
+ * {@link #documents} and {@link
  * #dropWhatCheckRefuses}. After a crash they can be run again from the first.
  *
- * <p>The documents are the truth, and whatever follows from them is made to agree: indexes, counts, the change index, the expiry of
- * tombstones, references to attachments. The result has a new store id and no resume tokens, like a store that was restored from a backup:
- * it may have lost events that remote peers have seen, and they offer it everything again.
+ * <p>The documents are the truth, and whatever follows from them is made to agree: indexes, counts, the change index,
+ * the expiry of tombstones, references to attachments. The result has a new store id and no resume tokens, like a store
+ * that was restored from a backup: it may have lost events that remote peers have seen, and they offer it everything
+ * again.
  */
 public final class Rebuild {
     /** Knows how far this store's changes were delivered. */
@@ -64,7 +66,10 @@ public final class Rebuild {
         return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    /** Drops the local state that cannot be decoded, finishes a large commit, and returns the newest commit of which a trace is left. */
+    /**
+     * Drops the local state that cannot be decoded, finishes a large commit, and returns the newest commit of which a
+     * trace is left.
+     */
     public long findHead() {
         requireKnownFormat(tables.snapshot());
         tables.forEach(new byte[] {Keys.LOCAL_STATE}, (key, value) -> {
@@ -95,7 +100,10 @@ public final class Rebuild {
         return newest[0];
     }
 
-    /** @throws IbidException {@code store/format} if the store names a format that this version cannot read. A lost name is no obstacle */
+    /**
+     * @throws IbidException {@code store/format} if the store names a format that this version cannot read. A lost name
+     *     is no obstacle
+     */
     public static void requireKnownFormat(Snapshot snapshot) {
         byte[] format = snapshot.get(Keys.meta(Keys.FORMAT));
         if (format != null && DamagedTables.problemOf(() -> Metadata.describeFormat(format)) == null) {
@@ -197,7 +205,10 @@ public final class Rebuild {
         return documents;
     }
 
-    /** Drops the remaining entries that are undecodable or orphaned. Dropping one can leave others without their neighbour, hence the rounds. */
+    /**
+     * Drops the remaining entries that are undecodable or orphaned. Dropping one can leave others without their
+     * neighbour, hence the rounds.
+     */
     public void dropWhatCheckRefuses() {
         for (boolean[] hasDropped = {true}; hasDropped[0]; tables.endStep()) {
             hasDropped[0] = false;

@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks the table of retained documents: each copy by itself, and that its order, references and sizes agree with the copies. One use. */
+/**
+ * Checks the table of retained documents: each copy by itself, and that its order, references and sizes agree with the
+ * copies. One use.
+ */
 final class RetainedCheck {
     static final String TABLE = "retained";
 

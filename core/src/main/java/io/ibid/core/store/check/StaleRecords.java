@@ -13,10 +13,12 @@ import io.ibid.core.value.ByteReader;
 import java.util.List;
 
 /**
- * The part of a {@link Rebuild} that finds lost records by the traces that they have left in other tables, and lists them. One use.
+ * The part of a {@link Rebuild} that finds lost records by the traces that they have left in other tables, and lists
+ * them. One use.
  *
- * <p>Where a record is lost, an older version of it may have surfaced from an older file. That version is dropped if the document was
- * evicted or deleted since, or if sync brings the lost version back. Otherwise it is the best that is left of undelivered work.
+ * <p>Where a record is lost, an older version of it may have surfaced from an older file. That version is dropped if
+ * the document was evicted or deleted since, or if sync brings the lost version back. Otherwise it is the best that is
+ * left of undelivered work.
  */
 final class StaleRecords {
     private final DamagedTables tables;

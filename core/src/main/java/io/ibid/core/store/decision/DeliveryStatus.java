@@ -6,7 +6,9 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import org.jspecify.annotations.Nullable;
 
-/** What sync knows about where this store's changes have arrived. EVICT asks it which documents to retain. Any thread. */
+/**
+ * What sync knows about where this store's changes have arrived. EVICT asks it which documents to retain. Any thread.
+ */
 public interface DeliveryStatus {
     /** For a store whose changes go nowhere, and for evictions that retain nothing. */
     DeliveryStatus NONE = new DeliveryStatus() {
@@ -39,17 +41,24 @@ public interface DeliveryStatus {
         return KeepingPolicy.NONE;
     }
 
-    /** Whether this store must also deliver the changes that it has received from others, as a regional server's must. */
+    /**
+     * Whether this store must also deliver the changes that it has received from others, as a regional server's must.
+     */
     default boolean answersForAllAuthors() {
         return false;
     }
 
-    /** Whether a collection stays on this device. Until the application sets sync scopes, those of the last run count. */
+    /**
+     * Whether a collection stays on this device. Until the application sets sync scopes, those of the last run count.
+     */
     default boolean isLocal(String collection) {
         return false;
     }
 
-    /** False while it is unknown which collections the servers' acknowledgements cover, as in a store of an earlier release. */
+    /**
+     * False while it is unknown which collections the servers' acknowledgements cover, as in a store of an earlier
+     * release.
+     */
     default boolean knowsScopes() {
         return true;
     }
@@ -69,13 +78,17 @@ public interface DeliveryStatus {
         return 0;
     }
 
-    /** Why a remote peer at which delivery ends does not take this document or copy, as a reason's label; null if none has refused it. */
+    /**
+     * Why a remote peer at which delivery ends does not take this document or copy, as a reason's label; null if none
+     * has refused it.
+     */
     default @Nullable String refusal(Record record) {
         return null;
     }
 
     /**
-     * Whether the document or copy is refused for a reason that no retry ends: its size, or permissions that still forbid it.
+     * Whether the document or copy is refused for a reason that no retry ends: its size, or permissions that still
+     * forbid it.
      *
      * @param isPermitted whether the present login may write it
      */
@@ -86,11 +99,17 @@ public interface DeliveryStatus {
     /** Whether a remote peer at which delivery ends has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 
-    /** Whether a content's token belongs to the undelivered changes of its document. One that was relayed, or delivered before them, does not. */
+    /**
+     * Whether a content's token belongs to the undelivered changes of its document. One that was relayed, or delivered
+     * before them, does not.
+     */
     default boolean awaitsToken(Record record, UndeliveredContents.Entry content) {
         return content.commit() == 0 ? !content.author().isEmpty() : !isSettled(record, content.commit());
     }
 
-    /** Whether a change of the collection is delivered once this store has it: a server, or any peer where the change goes to no server. */
+    /**
+     * Whether a change of the collection is delivered once this store has it: a server, or any peer where the change
+     * goes to no server.
+     */
     boolean endsAt(StoreId remote, String collection);
 }

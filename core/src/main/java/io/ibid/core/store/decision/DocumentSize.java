@@ -19,7 +19,10 @@ import java.util.List;
 final class DocumentSize {
     private DocumentSize() {}
 
-    /** Throws {@code query/execution} above the hard limit. Warns above the soft limit, and of a document that is too large to sync. */
+    /**
+     * Throws {@code query/execution} above the hard limit. Warns above the soft limit, and of a document that is too
+     * large to sync.
+     */
     static void check(
             DocumentId document, Encoded encoded, WriteSettings settings, String verb, List<Warning> warnings) {
         checkStored(document, encoded.valueBytes(), settings, verb, warnings);

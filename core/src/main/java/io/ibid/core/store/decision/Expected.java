@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of the documents that a transaction turns to. Those that a statement has announced are looked up together, which takes
- * a storage half the time. Confined like its transaction.
+ * What the store has of the documents that a transaction turns to. Those that a statement has announced are looked up
+ * together, which takes a storage half the time. Confined like its transaction.
  */
 final class Expected {
 
@@ -31,7 +31,10 @@ final class Expected {
         this.documentsMax = spill == null ? Long.MAX_VALUE : 2 * spill.keptBytesMax() / documentBytes;
     }
 
-    /** Looks up what is about to be inserted. Ids that are no short strings are left to {@link #take}, as is whatever is wrong with them. */
+    /**
+     * Looks up what is about to be inserted. Ids that are no short strings are left to {@link #take}, as is whatever is
+     * wrong with them.
+     */
     void look(String collection, List<Value> documents) {
         found.clear();
         int number = image.collection(collection);

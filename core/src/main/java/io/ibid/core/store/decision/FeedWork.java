@@ -22,7 +22,10 @@ import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides the steps of change feeds. A step for a feed that no longer exists is {@link Change#NOTHING}. Holder of the write lock. */
+/**
+ * Decides the steps of change feeds. A step for a feed that no longer exists is {@link Change#NOTHING}. Holder of the
+ * write lock.
+ */
 public final class FeedWork {
 
     private FeedWork() {}
@@ -86,14 +89,17 @@ public final class FeedWork {
     }
 
     /**
-     * Closes a {@linkplain FeedSet#hasGap gap} that readers see. This is a step even if the head has no gap: a change that is never published,
-     * such as a resume token, may have closed it.
+     * Closes a {@linkplain FeedSet#hasGap gap} that readers see. This is a step even if the head has no gap: a change
+     * that is never published, such as a resume token, may have closed it.
      */
     public static Change closeGap(Head head) {
         return change(head, new FeedStep.Sweep());
     }
 
-    /** Continues a backfill. It leaves half of the retention to live changes, so it adds nothing while enough events are pending. */
+    /**
+     * Continues a backfill. It leaves half of the retention to live changes, so it adds nothing while enough events are
+     * pending.
+     */
     public static Change backfill(Head head, int feed) {
         Image image = head.image();
         FeedDefinition definition = image.feeds().definitions().get(feed);

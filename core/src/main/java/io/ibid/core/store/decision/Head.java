@@ -36,8 +36,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state of the store, published or not, and what it takes to decide on changes to it. Only the holder of the write lock
- * may use it, and only during that turn.
+ * The newest state of the store, published or not, and what it takes to decide on changes to it. Only the holder of the
+ * write lock may use it, and only during that turn.
  */
 public final class Head {
 
@@ -186,7 +186,10 @@ public final class Head {
         return localState(lossPuts(losses));
     }
 
-    /** The side puts with which another change adds rows to {@code system:losses}. Readers see them with the next published state. */
+    /**
+     * The side puts with which another change adds rows to {@code system:losses}. Readers see them with the next
+     * published state.
+     */
     public List<SidePut> lossPuts(List<Loss> losses) {
         return LossTable.additions(image().snapshot(), losses, wallMs());
     }

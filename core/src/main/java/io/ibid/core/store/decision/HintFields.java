@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Which fields of a deleted document are worth keeping in its tombstone: those that known subscriptions decide on, so that the
- * tombstone finds its way to them.
+ * Which fields of a deleted document are worth keeping in its tombstone: those that known subscriptions decide on, so
+ * that the tombstone finds its way to them.
  */
 @FunctionalInterface
 public interface HintFields {

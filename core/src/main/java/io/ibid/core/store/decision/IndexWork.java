@@ -21,10 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what is done to indexes. A new one is built in steps, each a change of its own between those of other writers, in the order of
- * the documents' ids; the definition says how far it has come, and writes of documents keep up what lies behind that point and leave
- * alone what lies before it. So the state after every step is exact, and a crash costs nothing: building continues where it stood.
- * Stateless.
+ * Decides what is done to indexes. A new one is built in steps, each a change of its own between those of other
+ * writers, in the order of the documents' ids; the definition says how far it has come, and writes of documents keep up
+ * what lies behind that point and leave alone what lies before it. So the state after every step is exact, and a crash
+ * costs nothing: building continues where it stood. Stateless.
  */
 public final class IndexWork {
 

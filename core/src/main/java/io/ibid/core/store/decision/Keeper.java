@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one change keeps of the delivered documents that it evicts. It adds at most what the {@link KeepingPolicy} allows in all, and
- * nothing on a full disk. Confined to the holder of the write lock.
+ * Decides what one change keeps of the delivered documents that it evicts. It adds at most what the
+ * {@link KeepingPolicy} allows in all, and nothing on a full disk. Confined to the holder of the write lock.
  */
 final class Keeper {
     /** About what an entry without a copy takes. */
@@ -76,7 +76,10 @@ final class Keeper {
                 copies.stream().mapToLong(copy -> copy.record().sizeBytes()).sum());
     }
 
-    /** A server confirms such a deletion without storing it, if it has never had the document. No wider login may send it later. */
+    /**
+     * A server confirms such a deletion without storing it, if it has never had the document. No wider login may send
+     * it later.
+     */
     private boolean isForbiddenDeletion(Copy copy) {
         DocumentKey key = copy.record().key();
         return copy.record().isTombstone()

@@ -8,15 +8,17 @@ import io.ibid.core.threshold.StoreThreshold;
 import java.util.TreeMap;
 
 /**
- * Tracks the newest change of each author that has arrived since the store was opened. An actor knows all that it has written before. So if a
- * change arrives after a newer one of the same actor, the newer one was shown without it. Dependencies between actors are not tracked.
- * Confined to the holder of the write lock.
+ * Tracks the newest change of each author that has arrived since the store was opened. An actor knows all that it has
+ * written before. So if a change arrives after a newer one of the same actor, the newer one was shown without it.
+ * Dependencies between actors are not tracked. Confined to the holder of the write lock.
  */
 final class LatestChanges {
 
     private final TreeMap<Actor, Dot> byAuthor = new TreeMap<>();
 
-    /** Whether a document's newer version brings a change that is no later than the newest known change of its actor. */
+    /**
+     * Whether a document's newer version brings a change that is no later than the newest known change of its actor.
+     */
     boolean isLate(VersionVector before, VersionVector after) {
         for (int i = 0; i < after.size(); i++) {
             Actor actor = after.actor(i);
@@ -31,7 +33,10 @@ final class LatestChanges {
         return false;
     }
 
-    /** @param hlcMax the times of documents that were written with a wrong clock lie beyond it, and say nothing of the order of others */
+    /**
+     * @param hlcMax the times of documents that were written with a wrong clock lie beyond it, and say nothing of the
+     *     order of others
+     */
     void add(VersionVector vv, long hlcMax) {
         for (int i = 0; i < vv.size(); i++) {
             if (!vv.actor(i).isInitial() && Long.compareUnsigned(vv.hlc(i), hlcMax) <= 0) {

@@ -28,9 +28,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that bring a device's store in line with a login, in the order in which they run. Each compares the login with the
- * {@link LoginTable} and records its result in the same change, so the next login finishes what a crash has interrupted. None discards
- * undelivered work, whatever {@code evict_unsynced_documents_max} says. See docs/reference/permissions.md.
+ * The steps that bring a device's store in line with a login, in the order in which they run. Each compares the login
+ * with the {@link LoginTable} and records its result in the same change, so the next login finishes what a crash has
+ * interrupted. None discards undelivered work, whatever {@code evict_unsynced_documents_max} says. See
+ * docs/reference/permissions.md.
  *
  * <p>The steps run under the write lock.
  */
@@ -73,9 +74,11 @@ public final class LoginDecision {
     // ---- 1. the user
 
     /**
-     * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one in the same commit.
+     * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one
+     * in the same commit.
      *
-     * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that user's own
+     * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that
+     *     user's own
      * @param lastCommitMax later commits belong to this login's user
      */
     public Change switchUser(Head head, boolean hasSynced, long lastCommitMax) {
@@ -200,7 +203,9 @@ public final class LoginDecision {
                 : permissions.toValue().get("read");
     }
 
-    /** Evicts the documents that the login may not read, some at each step. Read its results after a step is decided. */
+    /**
+     * Evicts the documents that the login may not read, some at each step. Read its results after a step is decided.
+     */
     public final class Sweep {
 
         private @Nullable ChangeEntry position;
@@ -239,7 +244,10 @@ public final class LoginDecision {
             return transaction.seal();
         }
 
-        /** Records a complete sweep. The caller deletes the contents first, so that after a crash the next login deletes them again. */
+        /**
+         * Records a complete sweep. The caller deletes the contents first, so that after a crash the next login deletes
+         * them again.
+         */
         public Change end(Head head) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
             return isAtEnd && !hasSkipped && !rules.isSwept()
@@ -273,7 +281,9 @@ public final class LoginDecision {
             return false;
         }
 
-        /** What the user has written under the present rules reveals nothing, and a local collection has no other home. */
+        /**
+         * What the user has written under the present rules reveals nothing, and a local collection has no other home.
+         */
         private boolean mayStay(ChangeEntry entry, long since) {
             DocumentKey key = entry.key();
             return !DocumentKey.isOfUsers(key.collection())
@@ -296,7 +306,10 @@ public final class LoginDecision {
 
     // ---- 3. the user's own hidden documents
 
-    /** Shows the documents again that a login has hidden from this user, some at each step. Their copies stay until they are delivered. */
+    /**
+     * Shows the documents again that a login has hidden from this user, some at each step. Their copies stay until they
+     * are delivered.
+     */
     public final class Restore {
 
         private @Nullable DocumentKey position;

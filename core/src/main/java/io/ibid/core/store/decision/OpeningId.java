@@ -5,11 +5,11 @@ import io.ibid.core.env.Randomness;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
- * The random id of one opening of a store, which is part of its actors and of its commit chain. It is not stored, so a store that is rolled
- * back or copied continues under another one.
+ * The random id of one opening of a store, which is part of its actors and of its commit chain. It is not stored, so a
+ * store that is rolled back or copied continues under another one.
  *
- * <p>A snapshot of a virtual machine's memory does keep the id. When such a machine resumes, its wall clock jumps ahead of its monotonic
- * clock, and the id can then be drawn again. Confined to the holder of the write lock.
+ * <p>A snapshot of a virtual machine's memory does keep the id. When such a machine resumes, its wall clock jumps ahead
+ * of its monotonic clock, and the id can then be drawn again. Confined to the holder of the write lock.
  */
 final class OpeningId {
     private final Clock clock;

@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which stored documents of a snapshot have changes that this store must still deliver. EVICT, logins and the status all ask here.
- * Confined to one thread.
+ * Decides which stored documents of a snapshot have changes that this store must still deliver. EVICT, logins and the
+ * status all ask here. Confined to one thread.
  */
 public final class OwnChanges {
     private final Published state;
@@ -122,8 +122,8 @@ public final class OwnChanges {
     }
 
     /**
-     * The commit of this store's newest event in the document; 0 for none. An overwritten event counts too, because the remote peer that
-     * has overwritten it may never deliver its change. Seeding an INITIAL document is no such event.
+     * The commit of this store's newest event in the document; 0 for none. An overwritten event counts too, because the
+     * remote peer that has overwritten it may never deliver its change. Seeding an INITIAL document is no such event.
      */
     private long newestOwnCommit(Record record, ChangeValue entry) {
         if (ownEntries(record).isEmpty()) {
@@ -132,7 +132,10 @@ public final class OwnChanges {
         return entry.ownCommit() > 0 ? entry.ownCommit() : newestLiveOwnCommit(record);
     }
 
-    /** For an entry without that commit, such as one of an earlier release: the document knows it of the events that still have an effect. */
+    /**
+     * For an entry without that commit, such as one of an earlier release: the document knows it of the events that
+     * still have an effect.
+     */
     private long newestLiveOwnCommit(Record record) {
         Document document = record.document();
         Author author = author(record.key());
@@ -148,7 +151,10 @@ public final class OwnChanges {
         return newest;
     }
 
-    /** An eviction or a new epoch gives a document another author, and the events of the former ones are still this store's. */
+    /**
+     * An eviction or a new epoch gives a document another author, and the events of the former ones are still this
+     * store's.
+     */
     private boolean isOwn(Actor actor, Author author) {
         return author.owns(actor) || allActors().test(actor);
     }

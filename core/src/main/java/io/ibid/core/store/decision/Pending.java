@@ -15,8 +15,8 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One document as a transaction has left it so far: kept as it would be stored, because a transaction may write many documents and
- * most of them only once. Belongs to its transaction. Mutable.
+ * One document as a transaction has left it so far: kept as it would be stored, because a transaction may write many
+ * documents and most of them only once. Belongs to its transaction. Mutable.
  */
 final class Pending {
 

@@ -13,7 +13,10 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Pending} as bytes, for a {@link PendingStorage}: all but what the store has of the document, which is looked up again. Stateless. */
+/**
+ * A {@link Pending} as bytes, for a {@link PendingStorage}: all but what the store has of the document, which is looked
+ * up again. Stateless.
+ */
 final class PendingCodec {
 
     private static final int CHANGED = 1;

@@ -4,7 +4,9 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
-/** By how much a transaction has changed the number of a collection's visible documents. Confined like its transaction. */
+/**
+ * By how much a transaction has changed the number of a collection's visible documents. Confined like its transaction.
+ */
 final class PendingCount implements PendingTable.View {
 
     private final Image image;

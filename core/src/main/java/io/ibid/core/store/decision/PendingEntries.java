@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a transaction's documents have in one index under one typing. Each is stored under its whole key, and holds the key of
- * its document. Confined like its transaction.
+ * The entries that a transaction's documents have in one index under one typing. Each is stored under its whole key,
+ * and holds the key of its document. Confined like its transaction.
  */
 final class PendingEntries implements PendingTable.View {
 
@@ -85,7 +85,10 @@ final class PendingEntries implements PendingTable.View {
         return isLeftOut ? null : storage.entry(number, found.wholeKey());
     }
 
-    /** A span of the index as the transaction sees it now: these entries, and the stored ones of the documents that it has not written. */
+    /**
+     * A span of the index as the transaction sees it now: these entries, and the stored ones of the documents that it
+     * has not written.
+     */
     FoundRows mergedWith(SnapshotSource base, Span span, boolean reverse, WorkLimits limits) {
         SkippedEntries skipped = reverse ? skippedBackwards : skippedForwards;
         FoundRows stored = base.found(format.shape(), span, skipped::narrow, reverse, typing, limits);

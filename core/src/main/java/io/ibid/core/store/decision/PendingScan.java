@@ -8,7 +8,9 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
-/** The documents in a range of ids that a transaction has touched, as they were when the scan was opened. One thread. */
+/**
+ * The documents in a range of ids that a transaction has touched, as they were when the scan was opened. One thread.
+ */
 final class PendingScan implements AutoCloseable {
 
     /** @param record what the transaction has made of the document; null: it is gone */

@@ -15,8 +15,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered key-value storage of one transaction: in memory at first, and in the {@link Spill} once it has outgrown that. It holds the
- * written documents, their index entries and the undo records of the running statement. Confined like its transaction.
+ * The ordered key-value storage of one transaction: in memory at first, and in the {@link Spill} once it has outgrown
+ * that. It holds the written documents, their index entries and the undo records of the running statement. Confined
+ * like its transaction.
  */
 final class PendingStorage {
 

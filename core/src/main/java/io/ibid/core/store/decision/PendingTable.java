@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The documents that a transaction has written. Confined like its transaction.
  *
- * <p><b>Two levels.</b> A write only changes an object in a hash map, and most transactions need no more. The map is flushed to a {@link
- * PendingStorage} when it grows too large, and before a scan, which needs an order and a snapshot. A flush costs as much as was written
- * since the last one, and also brings the {@linkplain View views} up to date. So no statement pays for all statements before it.
+ * <p><b>Two levels.</b> A write only changes an object in a hash map, and most transactions need no more. The map is
+ * flushed to a {@link PendingStorage} when it grows too large, and before a scan, which needs an order and a snapshot.
+ * A flush costs as much as was written since the last one, and also brings the {@linkplain View views} up to date. So
+ * no statement pays for all statements before it.
  *
- * <p><b>Undo.</b> The first write of a document after a savepoint records its earlier state. These records are flushed with the documents,
- * and dropped at the next savepoint.
+ * <p><b>Undo.</b> The first write of a document after a savepoint records its earlier state. These records are flushed
+ * with the documents, and dropped at the next savepoint.
  */
 final class PendingTable {
 
@@ -65,7 +66,9 @@ final class PendingTable {
         this.spill = spill;
     }
 
-    /** What the transaction has of a document; null when it has not touched it. Call {@link #note} before changing it. */
+    /**
+     * What the transaction has of a document; null when it has not touched it. Call {@link #note} before changing it.
+     */
     @Nullable
     Pending get(DocumentKey key) {
         Pending known = kept.get(key);
@@ -217,7 +220,10 @@ final class PendingTable {
 
     // ---- the end
 
-    /** Ends the writes. Returns the storage with all documents; null when nothing was ever flushed, and {@link #kept} has them. */
+    /**
+     * Ends the writes. Returns the storage with all documents; null when nothing was ever flushed, and {@link #kept}
+     * has them.
+     */
     @Nullable
     PendingStorage seal() {
         views.clear();

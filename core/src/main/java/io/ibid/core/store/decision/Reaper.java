@@ -22,8 +22,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scan for what the store may purge: tombstones whose time is over, evictions that every remote peer was told of, old parts of the
- * commit chain. It goes in steps, each a change of its own, so that writers come between; call {@link #step} until {@link #isDone}.
+ * One scan for what the store may purge: tombstones whose time is over, evictions that every remote peer was told of,
+ * old parts of the commit chain. It goes in steps, each a change of its own, so that writers come between; call
+ * {@link #step} until {@link #isDone}.
  *
  * <p>Why a tombstone may go at all, and what keeps it: docs/internals/storage.md, "Purging". Holder of the write lock.
  */
@@ -34,7 +35,8 @@ public final class Reaper {
      *
      * @param tombstoneTtlMs how long a tombstone is kept, counted from the DELETE; negative: for ever
      * @param batchSize how many entries one step handles
-     * @param chainCommitsKept of how many of the newest commits the chain is kept; older resume tokens cannot be checked
+     * @param chainCommitsKept of how many of the newest commits the chain is kept; older resume tokens cannot be
+     *     checked
      */
     public record Rule(long tombstoneTtlMs, int batchSize, long chainCommitsKept) {
         public Rule {

@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites documents and retained copies that this store wrote while its clock was ahead, with times of the corrected clock ({@link Redating}). The caller
- * vouches that no other store has the misdated events. Documents with future events of other stores are left alone.
+ * Rewrites documents and retained copies that this store wrote while its clock was ahead, with times of the corrected
+ * clock ({@link Redating}). The caller vouches that no other store has the misdated events. Documents with future
+ * events of other stores are left alone.
  *
  * <p>One use; confined to the holder of the write lock.
  */
@@ -48,9 +49,11 @@ public final class RedatingDecision {
     }
 
     /**
-     * Rewrites as many of the documents as one commit should hold, and removes those that it has looked at from the map.
+     * Rewrites as many of the documents as one commit should hold, and removes those that it has looked at from the
+     * map.
      *
-     * @param documents each with the greatest time that another store has of it; events up to that time stay as they are
+     * @param documents each with the greatest time that another store has of it; events up to that time stay as they
+     *     are
      */
     public static Change decide(Head head, SortedMap<DocumentKey, Long> documents) {
         return new RedatingDecision(head).decide(documents);
@@ -70,7 +73,10 @@ public final class RedatingDecision {
                         hlc, writes, List.of(), head.effects(image.identity().epoch()));
     }
 
-    /** Redates a document together with its retained copy, so their events keep their order. Returns the bytes that it has read. */
+    /**
+     * Redates a document together with its retained copy, so their events keep their order. Returns the bytes that it
+     * has read.
+     */
     private long redate(DocumentKey key, long earliestHlc, long hlc, List<Change.DocumentChange> writes) {
         Record record = image.record(key);
         Record copy = retained.get(key);

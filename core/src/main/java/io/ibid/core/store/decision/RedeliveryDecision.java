@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns the copies of the {@link DeliveredEvictions} that a server may have lost into retained copies, which sync delivers again. The others
- * stay in doubt: those without a copy, and those that the present login may not send. A server with another store than last time may have
- * lost all. One commit records both, so a crash cannot separate them. One use; read its results after it is decided.
+ * Turns the copies of the {@link DeliveredEvictions} that a server may have lost into retained copies, which sync
+ * delivers again. The others stay in doubt: those without a copy, and those that the present login may not send. A
+ * server with another store than last time may have lost all. One commit records both, so a crash cannot separate them.
+ * One use; read its results after it is decided.
  */
 public final class RedeliveryDecision implements Decision {
     /** For a server that shows no sign of a rollback. */

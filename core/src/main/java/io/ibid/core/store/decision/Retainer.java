@@ -28,7 +28,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which copies a transaction retains and gives up, and enforces the limit on them. Confined like its transaction. */
+/**
+ * Decides which copies a transaction retains and gives up, and enforces the limit on them. Confined like its
+ * transaction.
+ */
 final class Retainer {
     private final Image image;
     private final Retention retention;
@@ -68,7 +71,8 @@ final class Retainer {
     // ---- retaining
 
     /**
-     * The copy to retain of a document that is being evicted, joined with any copy from an earlier eviction; null if none is needed.
+     * The copy to retain of a document that is being evicted, joined with any copy from an earlier eviction; null if
+     * none is needed.
      *
      * @param record the document as the transaction sees it
      * @throws IbidException when the limit is reached
@@ -94,7 +98,9 @@ final class Retainer {
         return copy;
     }
 
-    /** Whether the eviction of the document has undelivered contents to discard, as it has where nothing is retained. */
+    /**
+     * Whether the eviction of the document has undelivered contents to discard, as it has where nothing is retained.
+     */
     boolean discardsContents(Pending pending) {
         return retention.delivery().isExpected(pending.key.collection())
                 ? retention.documentsMax() == 0
@@ -185,7 +191,9 @@ final class Retainer {
         return stored.presentUser();
     }
 
-    /** The number of the user with this id, or of the present user for null; -1 if the store does not know that user. */
+    /**
+     * The number of the user with this id, or of the present user for null; -1 if the store does not know that user.
+     */
     int user(@Nullable String id) {
         return id == null
                 ? presentUser()
@@ -202,7 +210,8 @@ final class Retainer {
     }
 
     /**
-     * Whether a content is a user's work. One without an author belongs to the present user, and to a user whose copy refers to it.
+     * Whether a content is a user's work. One without an author belongs to the present user, and to a user whose copy
+     * refers to it.
      *
      * @param userId null for the present user
      */
@@ -216,7 +225,9 @@ final class Retainer {
                         && References.of(stored.get(user, content.document())).contains(content.id()));
     }
 
-    /** Gives up some of the document's undelivered contents, but none of those that another user's version refers to. */
+    /**
+     * Gives up some of the document's undelivered contents, but none of those that another user's version refers to.
+     */
     List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredContents.Entry> isMeant) {
         Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
                 .filter(copy -> copy.user() != user && !givenUp.contains(new GivenUp(key, copy.user())))

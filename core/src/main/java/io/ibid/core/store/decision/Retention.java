@@ -3,7 +3,8 @@ package io.ibid.core.store.decision;
 /**
  * Which evicted documents are retained until a remote peer has their changes.
  *
- * @param documentsMax {@code evict_unsynced_documents_max}: an eviction that would retain more is refused; 0 retains nothing
+ * @param documentsMax {@code evict_unsynced_documents_max}: an eviction that would retain more is refused; 0 retains
+ *     nothing
  */
 public record Retention(long documentsMax, DeliveryStatus delivery) {
     public static final Retention NONE = new Retention(0, DeliveryStatus.NONE);

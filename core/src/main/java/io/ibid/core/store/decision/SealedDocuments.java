@@ -39,8 +39,8 @@ final class SealedDocuments {
     }
 
     /**
-     * The changes. Those of a transaction that has spilled are read from disk a few at a time, so that they are never in memory together;
-     * they can be iterated until the next change is written or the next transaction spills.
+     * The changes. Those of a transaction that has spilled are read from disk a few at a time, so that they are never
+     * in memory together; they can be iterated until the next change is written or the next transaction spills.
      *
      * @param hlc the time of the transaction
      */

@@ -10,7 +10,10 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.RelayThreshold;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link UnitDecision} that judges entries with a server's signature. One use; confined to the holder of the write lock. */
+/**
+ * The part of a {@link UnitDecision} that judges entries with a server's signature. One use; confined to the holder of
+ * the write lock.
+ */
 final class SignedEntries {
     private final Head head;
     private final Reception reception;
@@ -21,7 +24,10 @@ final class SignedEntries {
         this.reception = reception;
     }
 
-    /** Whether the entry is admitted although its sender may not write the document. Only an entry that could be stored is verified. */
+    /**
+     * Whether the entry is admitted although its sender may not write the document. Only an entry that could be stored
+     * is verified.
+     */
     boolean admits(Staged entry) {
         VersionSignature signature = entry.signature();
         if (signature == null || !reception.admitsSigned(entry.key())) {
@@ -51,7 +57,10 @@ final class SignedEntries {
         return isGenuine;
     }
 
-    /** Whether the entry is worth a commit for its signature alone. The commit offers the document to the remote peers again. */
+    /**
+     * Whether the entry is worth a commit for its signature alone. The commit offers the document to the remote peers
+     * again.
+     */
     boolean addsSignature(Staged entry, @Nullable Record record) {
         return record != null
                 && hasNewSignature(entry, record)

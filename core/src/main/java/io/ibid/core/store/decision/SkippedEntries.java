@@ -4,8 +4,9 @@ import io.ibid.core.index.SpanRange;
 import java.util.Arrays;
 
 /**
- * The stored index entries that a scan skipped before its first row, because the transaction has written their documents. The next scan
- * in the same direction begins behind them, so draining a queue with LIMIT 1 takes linear time. Confined like its transaction.
+ * The stored index entries that a scan skipped before its first row, because the transaction has written their
+ * documents. The next scan in the same direction begins behind them, so draining a queue with LIMIT 1 takes linear
+ * time. Confined like its transaction.
  */
 final class SkippedEntries {
     private static final byte[] NONE = {};

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The table of the scratch storage into which a transaction moves its writes when they outgrow memory. One transaction uses it at a time,
- * and what that leaves behind is void once it is over. Holder of the write lock.
+ * The table of the scratch storage into which a transaction moves its writes when they outgrow memory. One transaction
+ * uses it at a time, and what that leaves behind is void once it is over. Holder of the write lock.
  */
 public final class Spill implements AutoCloseable {
 

@@ -57,11 +57,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read-write transaction on the head: decides, statement by statement, what will be written, and reads with its own writes.
- * Nothing is stored before {@link #seal} and {@code Store.write}; dropping it undoes everything.
+ * One read-write transaction on the head: decides, statement by statement, what will be written, and reads with its own
+ * writes. Nothing is stored before {@link #seal} and {@code Store.write}; dropping it undoes everything.
  *
- * <p>All that it writes in a document is one event under one dot. Its time is one tick of the hybrid clock, raised for documents
- * that have seen more.
+ * <p>All that it writes in a document is one event under one dot. Its time is one tick of the hybrid clock, raised for
+ * documents that have seen more.
  *
  * <p>Confined to the holder of the write lock.
  */
@@ -130,7 +130,10 @@ public final class Transaction implements Target {
         warnings.clear();
     }
 
-    /** Sets who writes from now on. A token that the author adds for a content that it may not have is marked as unconfirmed. */
+    /**
+     * Sets who writes from now on. A token that the author adds for a content that it may not have is marked as
+     * unconfirmed.
+     */
     public void setAuthor(Permissions permissions) {
         author = permissions;
     }
@@ -419,7 +422,10 @@ public final class Transaction implements Target {
         return stub;
     }
 
-    /** An eviction that retains nothing leaves no copy either. Without a remote peer, nobody collects a document's actors. */
+    /**
+     * An eviction that retains nothing leaves no copy either. Without a remote peer, nobody collects a document's
+     * actors.
+     */
     private boolean mayKeepCopy(Record evicted) {
         return settings.retention().documentsMax() > 0
                 && !StoreThreshold.STUB_COPY_BYTES.isExceededBy(evicted.sizeBytes())
@@ -455,7 +461,10 @@ public final class Transaction implements Target {
                 .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
     }
 
-    /** An eviction drops the marks of a document's references, so those that its stub brings back may never have been confirmed. */
+    /**
+     * An eviction drops the marks of a document's references, so those that its stub brings back may never have been
+     * confirmed.
+     */
     private void markRevivedReferences(Pending pending, Delta kept) {
         Document copy = new Document();
         copy.merge(kept, 1);
@@ -483,8 +492,8 @@ public final class Transaction implements Target {
     }
 
     /**
-     * The evicted events that a rewrite must beat even if the clock was set back since. Those that no peer would accept count only if they
-     * are retained: they are redated together with the rewrite.
+     * The evicted events that a rewrite must beat even if the clock was set back since. Those that no peer would accept
+     * count only if they are retained: they are redated together with the rewrite.
      */
     private VersionVector forgotten(Pending pending) {
         long ownHlc = pending.stub().ownHlc();

@@ -31,11 +31,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on a unit of another store: does every delta build on what is here or on deltas before it, is the document wanted, is it
- * new? Either all of it can be applied, or none of it, and the sender is told what to send again.
+ * Decides on a unit of another store: does every delta build on what is here or on deltas before it, is the document
+ * wanted, is it new? Either all of it can be applied, or none of it, and the sender is told what to send again.
  *
- * <p>A unit may be much larger than memory, so it is scanned, and per document only a hash is kept, to notice those with several
- * deltas; these are decided again afterwards, one at a time, with all that is known of them.
+ * <p>A unit may be much larger than memory, so it is scanned, and per document only a hash is kept, to notice those
+ * with several deltas; these are decided again afterwards, one at a time, with all that is known of them.
  *
  * <p>One use; confined to the holder of the write lock.
  */
@@ -208,7 +208,10 @@ final class UnitDecision {
         }
     }
 
-    /** A sender that may not write is not repaired: it may hold more than the signed version that it has sent, and would answer in kind. */
+    /**
+     * A sender that may not write is not repaired: it may hold more than the signed version that it has sent, and would
+     * answer in kind.
+     */
     private boolean needsRepair(DocumentKey key, VersionVector here, VersionVector sent) {
         return !here.isAtMost(sent) && unit.reception().admits(key);
     }
@@ -271,7 +274,10 @@ final class UnitDecision {
         };
     }
 
-    /** Judges an evicted document together with its retained copy, whose changes may have taken it out of the subscription. */
+    /**
+     * Judges an evicted document together with its retained copy, whose changes may have taken it out of the
+     * subscription.
+     */
     private boolean isSelected(DocumentKey key, Document incoming) {
         Record copy = retained.toMerge(key);
         Document document = incoming;

@@ -9,8 +9,8 @@ import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 
 /**
- * Rejects an object of very many fields before it is written. Each field becomes a cell with its whole path, which takes hundreds of bytes, so
- * {@link DocumentSize} would see the document too late. One use.
+ * Rejects an object of very many fields before it is written. Each field becomes a cell with its whole path, which
+ * takes hundreds of bytes, so {@link DocumentSize} would see the document too late. One use.
  */
 final class WideValue {
     /** An object with fewer fields is left to {@link DocumentSize}, which knows the exact size. */
@@ -25,7 +25,9 @@ final class WideValue {
 
     private WideValue() {}
 
-    /** Throws {@code query/execution} if the field names alone exceed the hard limit, or the paths alone what can sync. */
+    /**
+     * Throws {@code query/execution} if the field names alone exceed the hard limit, or the paths alone what can sync.
+     */
     static void check(Value value, Typing typing, WriteSettings settings) {
         if (!(value instanceof Value.Struct object)) {
             return;

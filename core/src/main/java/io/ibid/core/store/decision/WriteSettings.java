@@ -7,7 +7,8 @@ import io.ibid.core.store.read.ReadSettings;
  *
  * @param reading what counts as visible
  * @param softBytesMax {@code document_size_soft_limit_bytes}: a larger document is written with a warning
- * @param hardBytesMax {@code document_size_hard_limit_bytes}: a larger document is refused; without effect when below the soft limit
+ * @param hardBytesMax {@code document_size_hard_limit_bytes}: a larger document is refused; without effect when below
+ *     the soft limit
  * @param hintFields what tombstones keep
  * @param retention what evictions keep
  */

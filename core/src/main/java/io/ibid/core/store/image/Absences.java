@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The ranges of commits that other users have made before and between a user's turns. That user's copies have no change of these commits, and
- * so hold none of them back.
+ * The ranges of commits that other users have made before and between a user's turns. That user's copies have no change
+ * of these commits, and so hold none of them back.
  *
- * @param bounds ascending: for each range the commit before it and its last one, which is missing while the user is away
+ * @param bounds ascending: for each range the commit before it and its last one, which is missing while the user is
+ *     away
  */
 public record Absences(List<Long> bounds) {
     /** Older ranges are forgotten, so that their commits wait for the user's copies too. */

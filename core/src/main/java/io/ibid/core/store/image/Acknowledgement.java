@@ -7,8 +7,8 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What is known of a remote peer between its sessions. Per node and written lazily: losing the newest one costs nothing but a stale row
- * of {@code system:data_sync_info}. Immutable.
+ * What is known of a remote peer between its sessions. Per node and written lazily: losing the newest one costs nothing
+ * but a stale row of {@code system:data_sync_info}. Immutable.
  *
  * @param peerKey the remote peer's device key, 33 bytes; owned by this record
  * @param storeId the store that acknowledged

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of the contents of attachments: for each its head, the hashes of its chunks, and the bytes themselves when they are
- * few. Written by changes of {@link SidePut}s; what is read here is the newest state, durable or not, for readers of documents have no
- * part in it. Any thread.
+ * What the store has of the contents of attachments: for each its head, the hashes of its chunks, and the bytes
+ * themselves when they are few. Written by changes of {@link SidePut}s; what is read here is the newest state, durable
+ * or not, for readers of documents have no part in it. Any thread.
  */
 public final class BlobTable {
     /** Content up to this size is kept here, larger content in a file. */
@@ -174,7 +174,10 @@ public final class BlobTable {
         return new SidePut(Keys.attachment(Keys.BLOB_PRESENT, id), bits);
     }
 
-    /** Forgets a content whose bytes are lost, so that it can be fetched or uploaded again. The documents keep their tokens. */
+    /**
+     * Forgets a content whose bytes are lost, so that it can be fetched or uploaded again. The documents keep their
+     * tokens.
+     */
     public static void forget(Snapshot snapshot, AttachmentId id, Batch batch) {
         for (byte kind :
                 new byte[] {Keys.BLOB_HEAD, Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT, Keys.UPLOAD}) {

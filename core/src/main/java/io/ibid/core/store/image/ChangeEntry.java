@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commit the commit that made it
  * @param evicted true: the document was forgotten on this device, there is no record; false: it was written or deleted
- * @param origin the store whose unit brought it, if that store then had everything that we have of the document; null: changed here
+ * @param origin the store whose unit brought it, if that store then had everything that we have of the document; null:
+ *     changed here
  */
 public record ChangeEntry(
         long commit,

@@ -15,8 +15,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the change index of several collections as one, in the order of (commit, document). Costs one seek per collection and then
- * one step per entry, whatever else the store holds. Confined to one thread; to be closed before the snapshot it reads.
+ * Scans the change index of several collections as one, in the order of (commit, document). Costs one seek per
+ * collection and then one step per entry, whatever else the store holds. Confined to one thread; to be closed before
+ * the snapshot it reads.
  */
 public final class ChangeScan implements AutoCloseable {
 
@@ -56,7 +57,10 @@ public final class ChangeScan implements AutoCloseable {
         advance(new Lane(collection, cursor));
     }
 
-    /** Of the commit that the position stands in, collections below the document's are done and those above have not begun. */
+    /**
+     * Of the commit that the position stands in, collections below the document's are done and those above have not
+     * begun.
+     */
     private static byte[] start(String collection, int number, long afterCommit, @Nullable DocumentKey afterDocument) {
         if (afterDocument == null) {
             return Keys.changesFrom(number, afterCommit + 1);

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The value of an entry of the change index. Immutable.
  *
  * @param origin the number of the store that brought the change, 0 for none
- * @param isMerged whether the document is a merge of versions from several stores, none of which had all of it, and of no local one
- * @param ownCommit the commit of this store's last write, if remote changes have followed it; otherwise 0. The document itself does not
- *     record the commit of a write that is overwritten
+ * @param isMerged whether the document is a merge of versions from several stores, none of which had all of it, and of
+ *     no local one
+ * @param ownCommit the commit of this store's last write, if remote changes have followed it; otherwise 0. The document
+ *     itself does not record the commit of a write that is overwritten
  * @param signed null unless a server has signed the document
  */
 public record ChangeValue(
@@ -52,7 +53,9 @@ public record ChangeValue(
         return origin != 0 || isMerged;
     }
 
-    /** The commit of this store's last write of the document that has this entry; 0 for none. In doubt it is too high. */
+    /**
+     * The commit of this store's last write of the document that has this entry; 0 for none. In doubt it is too high.
+     */
     public long lastOwnCommit(Record record) {
         return ownCommit > 0 || isReceived() ? ownCommit : record.commit();
     }

@@ -13,13 +13,13 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /**
- * The chain of hashes over all commits, {@code chain(n) = SHA-256(chain(previous) || n || hlc || opening)} cut to 16 bytes. Two stores with one
- * id, one of them restored from a backup or copied, agree on the chain up to where they parted and nowhere beyond: a resume token
- * that carries four bytes of it shows whether its commit is one of ours.
+ * The chain of hashes over all commits, {@code chain(n) = SHA-256(chain(previous) || n || hlc || opening)} cut to 16
+ * bytes. Two stores with one id, one of them restored from a backup or copied, agree on the chain up to where they
+ * parted and nowhere beyond: a resume token that carries four bytes of it shows whether its commit is one of ours.
  *
- * <p>Four bytes of every link are kept, in an entry each for the newest block of 1024 commits; the first commit of the next block
- * folds them into one value: the whole link at the block's end, a bit per commit that exists, four bytes for each of those.
- * Stateless.
+ * <p>Four bytes of every link are kept, in an entry each for the newest block of 1024 commits; the first commit of the
+ * next block folds them into one value: the whole link at the block's end, a bit per commit that exists, four bytes for
+ * each of those. Stateless.
  */
 public final class CommitChain {
 
@@ -96,7 +96,10 @@ public final class CommitChain {
         }
     }
 
-    /** The first four bytes of a commit's link; empty when there is no such commit or its block was dropped. 0 for commit 0. */
+    /**
+     * The first four bytes of a commit's link; empty when there is no such commit or its block was dropped. 0 for
+     * commit 0.
+     */
     public static OptionalInt tail(Snapshot snapshot, long commit) {
         if (commit <= 0) {
             return commit == 0 ? OptionalInt.of(0) : OptionalInt.empty();

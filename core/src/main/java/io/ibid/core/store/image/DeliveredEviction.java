@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a store remembers of a document that it has changed, delivered to a server, and evicted. It first has a copy with its attachments, then
- * perhaps only the copy, and in the end only the version. Immutable.
+ * What a store remembers of a document that it has changed, delivered to a server, and evicted. It first has a copy
+ * with its attachments, then perhaps only the copy, and in the end only the version. Immutable.
  *
  * @param evictedAtMs the wall time of the last eviction
  * @param commit a server whose resume token has reached this commit has the changes
- * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again; empty for none
+ * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again;
+ *     empty for none
  * @param copy {@link Copy#NONE} for none
  */
 public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, VersionVector uncopied, Copy copy) {

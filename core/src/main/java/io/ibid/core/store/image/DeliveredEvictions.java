@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain DeliveredEviction delivered evictions} of one snapshot. No statement and no session sees them. One is <i>in doubt</i> from
- * when a server may have lost it until it is sent again, or the server has answered for it. Confined to one thread.
+ * The {@linkplain DeliveredEviction delivered evictions} of one snapshot. No statement and no session sees them. One is
+ * <i>in doubt</i> from when a server may have lost it until it is sent again, or the server has answered for it.
+ * Confined to one thread.
  */
 public final class DeliveredEvictions {
     private final Image image;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an evicted document leaves behind. Per node. Immutable.
  *
- * @param commit when it was evicted, 0 once every sender was told. Kept when the document comes back: a sender that was away may
- *     have a newer version than the one that brought it back, and would take us to have it
+ * @param commit when it was evicted, 0 once every sender was told. Kept when the document comes back: a sender that was
+ *     away may have a newer version than the one that brought it back, and would take us to have it
  * @param stub decides under which actor this store writes the document
  */
 public record Eviction(long commit, Stub stub) {

@@ -33,7 +33,10 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
         return changed(record.commit(), record.key(), null, valueOf(record), timeMs);
     }
 
-    /** @param oldValue see {@link #valueOf}; null if the feed did not select the document. Likewise {@code newValue}, but not both */
+    /**
+     * @param oldValue see {@link #valueOf}; null if the feed did not select the document. Likewise {@code newValue},
+     *     but not both
+     */
     public static FeedEvent changed(
             long commit, DocumentKey document, @Nullable String oldValue, @Nullable String newValue, long timeMs) {
         StringBuilder collection = new StringBuilder("\"collection\":");

@@ -76,8 +76,8 @@ public record FeedSet(
     }
 
     /**
-     * Whether the feeds may have missed changes of this state: the store was restored, copied or salvaged, or a release without feeds has
-     * written to it. The next change of any kind then gives each feed a {@code requeryRequired}.
+     * Whether the feeds may have missed changes of this state: the store was restored, copied or salvaged, or a release
+     * without feeds has written to it. The next change of any kind then gives each feed a {@code requeryRequired}.
      */
     public boolean hasGap(Image image) {
         return !definitions.isEmpty()
@@ -94,7 +94,9 @@ public record FeedSet(
         return outboxes.getOrDefault(feed, Outbox.EMPTY);
     }
 
-    /** One batch of a feed's pending events from a position on, or from the oldest if those at the position are gone. */
+    /**
+     * One batch of a feed's pending events from a position on, or from the oldest if those at the position are gone.
+     */
     public Events read(Snapshot snapshot, int feed, Outbox.Position from) {
         Outbox outbox = outbox(feed);
         Outbox.Position start = from.isAfter(outbox.first()) ? from : outbox.first();

@@ -10,10 +10,11 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 
 /**
- * The grace period of a content on a server, in wall-clock time. It is stored, so that it outlasts restarts and changes of the leader. A new
- * reference to the content removes it.
+ * The grace period of a content on a server, in wall-clock time. It is stored, so that it outlasts restarts and changes
+ * of the leader. A new reference to the content removes it.
  *
- * <p>Its key is the prefix of the content's upload rows. So it goes with them, and the check of release 0.2.0 accepts it.
+ * <p>Its key is the prefix of the content's upload rows. So it goes with them, and the check of release 0.2.0 accepts
+ * it.
  *
  * @param uploadedAtMs when a client last uploaded the content; 0 if a document has got its token since
  * @param unreferencedSinceMs when the server first found that no document refers to it; 0 if it has not
@@ -65,7 +66,10 @@ public record Grace(long uploadedAtMs, long unreferencedSinceMs) {
         return Keys.attachment(Keys.UPLOAD, id);
     }
 
-    /** When the server last erased a content, or 0. It grows with each erasure, which tells replicas to clean their own files. */
+    /**
+     * When the server last erased a content, or 0. It grows with each erasure, which tells replicas to clean their own
+     * files.
+     */
     public static long lastErasureMs(Snapshot snapshot) {
         return LocalStateTable.get(snapshot, NAMESPACE, LAST_ERASURE) instanceof Value.Int(long ms) ? ms : 0;
     }

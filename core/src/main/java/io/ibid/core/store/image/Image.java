@@ -24,15 +24,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store at one moment: a snapshot and what it takes to read it. The dictionaries may know newer names than the snapshot uses,
- * which does no harm: nothing in the snapshot refers to them. Immutable; who closes the snapshot is the affair of
- * {@code Published}.
+ * The store at one moment: a snapshot and what it takes to read it. The dictionaries may know newer names than the
+ * snapshot uses, which does no harm: nothing in the snapshot refers to them. Immutable; who closes the snapshot is the
+ * affair of {@code Published}.
  *
  * @param version counts the batches written; two images of one version are the same state
  * @param collections how many collections there were
  * @param recent the records that were written last
  * @param indexes the indexes there were, and how far they had come
- * @param evictions how many entries the table of evicted documents has; mostly 0, which spares every insert a look into it
+ * @param evictions how many entries the table of evicted documents has; mostly 0, which spares every insert a look into
+ *     it
  */
 public record Image(
         Snapshot snapshot,
@@ -143,7 +144,10 @@ public record Image(
         return ChangeScan.open(this, existing(wanted), afterCommit, afterDocument);
     }
 
-    /** Passes the collection's tombstones to the visitor until that returns false. Costs two seeks for each hour with any tombstone. */
+    /**
+     * Passes the collection's tombstones to the visitor until that returns false. Costs two seeks for each hour with
+     * any tombstone.
+     */
     public void scanTombstones(String collection, Predicate<DocumentKey> visitor) {
         for (int hour = nextTombstoneHour(0); hour >= 0; hour = nextTombstoneHour(hour + 1)) {
             byte[] prefix = Keys.tombstones(hour, collection(collection));

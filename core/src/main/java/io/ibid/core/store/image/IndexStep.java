@@ -6,7 +6,8 @@ import io.ibid.core.query.data.IndexShape;
 import java.util.List;
 
 /**
- * What is done to the indexes of this node in one batch. Indexes are never synced and not part of what replicas agree on. Immutable.
+ * What is done to the indexes of this node in one batch. Indexes are never synced and not part of what replicas agree
+ * on. Immutable.
  */
 public sealed interface IndexStep {
 

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the entries of all indexes in step with the documents, and the definitions in the metadata. Part of {@code Apply}; one instance
- * per change.
+ * Keeps the entries of all indexes in step with the documents, and the definitions in the metadata. Part of
+ * {@code Apply}; one instance per change.
  */
 public final class IndexTable {
 

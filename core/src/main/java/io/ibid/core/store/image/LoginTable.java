@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device's local state says about its logins: who uses it now, and which former users have left retained copies. A user has a small
- * number, under which those copies are stored. The first user has 0, like a store that knows no login. Stateless.
+ * What a device's local state says about its logins: who uses it now, and which former users have left retained copies.
+ * A user has a small number, under which those copies are stored. The first user has 0, like a store that knows no
+ * login. Stateless.
  */
 public final class LoginTable {
     /** In place of a commit: the present user has not logged out. */
@@ -88,7 +89,10 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, PRESENT, Value.of(number));
     }
 
-    /** The user to whom the device was changed by a commit that a salvage has lost, until that change is repeated; else null. */
+    /**
+     * The user to whom the device was changed by a commit that a salvage has lost, until that change is repeated; else
+     * null.
+     */
     public static @Nullable User lostChange(Image image) {
         return LocalStateTable.get(image.snapshot(), LOGIN, LOST_CHANGE) instanceof Value.Int(long number)
                 ? user(image.snapshot(), Math.toIntExact(number))
@@ -109,7 +113,10 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, TURN, Value.of(commit));
     }
 
-    /** The write permissions of the logins before the present one; null if the store has only recorded that there were some. */
+    /**
+     * The write permissions of the logins before the present one; null if the store has only recorded that there were
+     * some.
+     */
     public static @Nullable List<Value> formerRights(Image image) {
         if (LocalStateTable.get(image.snapshot(), LOGIN, FORMER_RIGHTS) instanceof Value.Array(List<Value> rights)) {
             return rights;

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code system:losses}, which are stored as they are shown, in a namespace of the local state. A row's id is a hash of what
- * was lost, so a loss that is reported twice has one row. Stateless.
+ * The rows of {@code system:losses}, which are stored as they are shown, in a namespace of the local state. A row's id
+ * is a hash of what was lost, so a loss that is reported twice has one row. Stateless.
  */
 public final class LossTable {
     private static final String NAMESPACE = "losses";
@@ -33,7 +33,10 @@ public final class LossTable {
 
     private LossTable() {}
 
-    /** The writes that add these losses, and keep the list within its bound. They scan the list, so add many losses in one call. */
+    /**
+     * The writes that add these losses, and keep the list within its bound. They scan the list, so add many losses in
+     * one call.
+     */
     public static List<SidePut> additions(Snapshot snapshot, List<Loss> losses, long nowMs) {
         if (losses.isEmpty()) {
             return List.of();

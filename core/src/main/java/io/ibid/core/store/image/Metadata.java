@@ -77,7 +77,9 @@ public final class Metadata {
             return Author.derive(deviceKey, storeId.bytes(), epoch);
         }
 
-        /** Recognizes the actors of all epochs, and of the successors that a document takes before it counts as crowded. */
+        /**
+         * Recognizes the actors of all epochs, and of the successors that a document takes before it counts as crowded.
+         */
         public Predicate<Actor> actors() {
             return Author.actorsOf(
                     deviceKey, storeId.bytes(), epoch + 1, StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue());
@@ -217,7 +219,10 @@ public final class Metadata {
         return number(snapshot.get(Keys.meta(Keys.EVICTIONS)), Keys.EVICTIONS);
     }
 
-    /** The last commit that the store made under an earlier store id, and so under actors that it no longer knows; 0 for none. */
+    /**
+     * The last commit that the store made under an earlier store id, and so under actors that it no longer knows; 0 for
+     * none.
+     */
     public static long inheritedUpTo(Snapshot snapshot) {
         return number(snapshot.get(Keys.meta(Keys.INHERITED)), Keys.INHERITED);
     }

@@ -6,8 +6,9 @@ import io.ibid.core.value.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounds of one feed's queue of events. Events are numbered without gaps, and {@code swept <= first <= next}. Those from {@code first} on
- * are pending. Those before it are delivered or dropped, and stay on disk until a sweep reaches them. Immutable.
+ * The bounds of one feed's queue of events. Events are numbered without gaps, and {@code swept <= first <= next}. Those
+ * from {@code first} on are pending. Those before it are delivered or dropped, and stay on disk until a sweep reaches
+ * them. Immutable.
  *
  * @param swept the sequence number of the oldest event on disk
  * @param dropped how many pending events were skipped, or replaced by a {@code requeryRequired}

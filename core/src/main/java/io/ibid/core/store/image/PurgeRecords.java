@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table of purge records, as one change reads and writes it. Holder of the write lock.
  *
- * <p>A purged tombstone leaves the events of its document under a hash of the id. A purge record is in no index and is never sent or
- * compared. It is read when a remote peer brings a value that is older than the collection's <em>horizon</em>, the newest event of
- * its purged tombstones. If the deletion had removed that value, the peer holds a stale copy. See docs/internals/decisions/removal.md.
+ * <p>A purged tombstone leaves the events of its document under a hash of the id. A purge record is in no index and is
+ * never sent or compared. It is read when a remote peer brings a value that is older than the collection's
+ * <em>horizon</em>, the newest event of its purged tombstones. If the deletion had removed that value, the peer holds a
+ * stale copy. See docs/internals/decisions/removal.md.
  */
 public final class PurgeRecords {
     private final Image base;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of the last few documents that were written, newest first. Whoever looks at a commit (sessions, observers, the next
- * statement) wants just these, and finds them here without a way into the storage. Immutable.
+ * The records of the last few documents that were written, newest first. Whoever looks at a commit (sessions,
+ * observers, the next statement) wants just these, and finds them here without a way into the storage. Immutable.
  */
 public final class Recent {
     public static final Recent NONE = new Recent(List.of());

@@ -20,9 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which references to attachments are backed by their content. Anybody who knows an attachment's id can write a token for it, so a reference
- * that a restricted writer may have added is marked as <i>unconfirmed</i>, and gives no restricted reader access until the mark is removed. A
- * reference without a mark is confirmed. See docs/reference/permissions.md. Stateless.
+ * Which references to attachments are backed by their content. Anybody who knows an attachment's id can write a token
+ * for it, so a reference that a restricted writer may have added is marked as <i>unconfirmed</i>, and gives no
+ * restricted reader access until the mark is removed. A reference without a mark is confirmed. See
+ * docs/reference/permissions.md. Stateless.
  */
 public final class ReferenceTrust {
     /** The value of a mark. Like a {@link SidePut}, it begins with a commit. */
@@ -65,7 +66,10 @@ public final class ReferenceTrust {
         });
     }
 
-    /** Whether the holder of these permissions may have the content: it reads everything, or a document with a confirmed reference. */
+    /**
+     * Whether the holder of these permissions may have the content: it reads everything, or a document with a confirmed
+     * reference.
+     */
     public static boolean mayRead(Image image, Permissions reader, AttachmentId id) {
         return reader.readsEverything()
                 || References.first(
@@ -76,7 +80,10 @@ public final class ReferenceTrust {
                         != null;
     }
 
-    /** Whether a new reference by the holder of these permissions reveals nothing to it: it has uploaded the content, or may read it. */
+    /**
+     * Whether a new reference by the holder of these permissions reveals nothing to it: it has uploaded the content, or
+     * may read it.
+     */
     public static boolean mayRefer(Image image, Permissions writer, AttachmentId id) {
         return image.snapshot().get(uploadKey(id, writer)) != null || mayRead(image, writer, id);
     }
@@ -109,7 +116,8 @@ public final class ReferenceTrust {
     }
 
     /**
-     * Updates the marks of a document whose references change. One that stays keeps its state, whoever writes the document.
+     * Updates the marks of a document whose references change. One that stays keeps its state, whoever writes the
+     * document.
      *
      * @param isTrusted whether the new references are confirmed
      */

@@ -29,8 +29,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which documents have a token of which content, kept in the batch that writes the document. Any token counts that a reader may come to
- * see: siblings that have lost and hidden variants too, since a later removal can show them. Stateless.
+ * Which documents have a token of which content, kept in the batch that writes the document. Any token counts that a
+ * reader may come to see: siblings that have lost and hidden variants too, since a later removal can show them.
+ * Stateless.
  */
 public final class References {
 
@@ -57,7 +58,10 @@ public final class References {
         }
     }
 
-    /** What the tokens of a document name. Nearly all documents have none, which costs a look at the kinds of their fields. */
+    /**
+     * What the tokens of a document name. Nearly all documents have none, which costs a look at the kinds of their
+     * fields.
+     */
     public static SortedSet<AttachmentId> of(@Nullable Record record) {
         return writtenAfter(null, record);
     }
@@ -119,8 +123,9 @@ public final class References {
     }
 
     /**
-     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy, by the
-     * copy of its delivered eviction, or by an undelivered token. Reads one row for each collection that it skips.
+     * The first accepted document in an accepted collection that refers to the content, be it only by its retained
+     * copy, by the copy of its delivered eviction, or by an undelivered token. Reads one row for each collection that
+     * it skips.
      */
     public static @Nullable DocumentKey first(
             Image image, AttachmentId id, Predicate<String> collections, Predicate<DocumentKey> documents) {

@@ -1,12 +1,13 @@
 package io.ibid.core.store.image;
 
 /**
- * Tells a store whether it still lies where it lay when it was written last. A folder that was restored from a backup, or that is a copy of
- * another, must not continue as the store that it was: it has forgotten events that others have seen, or shares its name with a twin.
+ * Tells a store whether it still lies where it lay when it was written last. A folder that was restored from a backup,
+ * or that is a copy of another, must not continue as the store that it was: it has forgotten events that others have
+ * seen, or shares its name with a twin.
  *
- * <p>The store keeps a mark of its place and asks for a new one before it writes for the first time since it was opened, so that also an old
- * state that is put back over a newer one has a mark that fits no more. Called while the store is being opened, and by the holder of the write lock;
- * may block.
+ * <p>The store keeps a mark of its place and asks for a new one before it writes for the first time since it was
+ * opened, so that also an old state that is put back over a newer one has a mark that fits no more. Called while the
+ * store is being opened, and by the holder of the write lock; may block.
  */
 public interface Residence {
 
@@ -26,7 +27,10 @@ public interface Residence {
         public void settled(String mark) {}
     };
 
-    /** The place of all replicas of a database, which share one store id. A replica's folder that is opened alone counts as a copy. */
+    /**
+     * The place of all replicas of a database, which share one store id. A replica's folder that is opened alone counts
+     * as a copy.
+     */
     Residence CLUSTER = new Residence() {
         @Override
         public boolean isAt(String mark) {

@@ -20,9 +20,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the retained documents of one snapshot: the copies that evictions have kept because they hold undelivered changes. No statement sees
- * them. A document has at most one copy for each {@linkplain LoginTable user}. A copy's {@link Record#commit} is the commit that evicted it,
- * which differs among the copies of one document. Confined to one thread.
+ * Reads the retained documents of one snapshot: the copies that evictions have kept because they hold undelivered
+ * changes. No statement sees them. A document has at most one copy for each {@linkplain LoginTable user}. A copy's
+ * {@link Record#commit} is the commit that evicted it, which differs among the copies of one document. Confined to one
+ * thread.
  */
 public final class RetainedDocuments {
     private final Image image;
@@ -141,7 +142,10 @@ public final class RetainedDocuments {
         return sizes().containsKey(key.collection()) ? read(user, key) : null;
     }
 
-    /** The copy that a document is merged with when a remote peer brings it back: the present user's, unless it is suspended. */
+    /**
+     * The copy that a document is merged with when a remote peer brings it back: the present user's, unless it is
+     * suspended.
+     */
     public @Nullable Record toMerge(DocumentKey key) {
         Record copy = get(key);
         return copy == null || suspension(presentUser(), key) != null ? null : copy;

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The row that describes changes which a device has received, has not applied yet, and keeps over a restart. Their blocks have a row each.
+ * The row that describes changes which a device has received, has not applied yet, and keeps over a restart. Their
+ * blocks have a row each.
  *
  * @param isPartialEntry whether its one block is the beginning of an entry
  */

@@ -7,8 +7,9 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that is written in the batch of a change without being part of a document: a resume token, an acknowledgement. Opaque to
- * apply, which prepends the number of the commit (the head's, if the change makes none) to the value. Owns its arrays.
+ * A value that is written in the batch of a change without being part of a document: a resume token, an
+ * acknowledgement. Opaque to apply, which prepends the number of the commit (the head's, if the change makes none) to
+ * the value. Owns its arrays.
  *
  * @param value null removes the key
  */

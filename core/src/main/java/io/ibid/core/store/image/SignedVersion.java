@@ -10,10 +10,11 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of a stored document that a server has signed. It is part of the document's entry in the change index, so it ends with the
- * next write, eviction or purge of the document. Immutable.
+ * The version of a stored document that a server has signed. It is part of the document's entry in the change index, so
+ * it ends with the next write, eviction or purge of the document. Immutable.
  *
- * @param copy the signed form, if the stored document has further changes; null if the stored document is the signed version
+ * @param copy the signed form, if the stored document has further changes; null if the stored document is the signed
+ *     version
  */
 public record SignedVersion(
         VersionSignature signature, @Nullable Delta copy) {

@@ -12,14 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store remembers in order to choose the {@link Author} of one document. Most documents need no stub: the store writes
- * them as the author of its epoch. Immutable.
+ * What a store remembers in order to choose the {@link Author} of one document. Most documents need no stub: the store
+ * writes them as the author of its epoch. Immutable.
  *
- * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an eviction only this
- * document gets a new author. Once the document has many actors, the store keeps its author across epochs; and if it keeps evicting and
- * rewriting the document, it keeps a copy to continue from. See docs/internals/decisions/removal.md.
+ * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an
+ * eviction only this document gets a new author. Once the document has many actors, the store keeps its author across
+ * epochs; and if it keeps evicting and rewriting the document, it keeps a copy to continue from. See
+ * docs/internals/decisions/removal.md.
  *
- * @param ownHlc the time of the author's last event that the store has evicted or purged; 0 if the document has all its events
+ * @param ownHlc the time of the author's last event that the store has evicted or purged; 0 if the document has all its
+ *     events
  * @param lineage null if the store writes the document as the author of its epoch
  * @param copy the evicted document with all events of the author, as an encoded {@link Delta}; null if none is kept
  */
@@ -53,7 +55,9 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return copy == null && last.needsSuccessor(document, ownHlc) ? last.successor() : last;
     }
 
-    /** The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none. */
+    /**
+     * The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none.
+     */
     public @Nullable Delta keptDocument() {
         return copy == null ? null : DeltaCodec.decode(copy);
     }
@@ -93,7 +97,10 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return forgotten == 0 ? this : new Stub(forgotten, lineage, null);
     }
 
-    /** Whether the store is likely to rewrite the evicted document, which has too many actors to get another one each time. */
+    /**
+     * Whether the store is likely to rewrite the evicted document, which has too many actors to get another one each
+     * time.
+     */
     public boolean wantsCopy(VersionVector document) {
         return lineage != null
                 && lineage.isRewritten()
@@ -106,7 +113,10 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return new Stub(ownHlc, lineage, document == null ? null : DeltaCodec.encode(document));
     }
 
-    /** The stub in the next epoch. Its author has written nothing yet, so only a stub that spares a crowded document an actor stays. */
+    /**
+     * The stub in the next epoch. Its author has written nothing yet, so only a stub that spares a crowded document an
+     * actor stays.
+     */
     public Stub inNextEpoch() {
         boolean isKept = copy != null
                 || (lineage != null

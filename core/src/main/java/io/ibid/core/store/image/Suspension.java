@@ -6,8 +6,9 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * Marks a retained copy that acknowledgements may pass without delivering it: it was refused, or a login has hidden it. Such a copy holds
- * back its own commits, and is not merged with a version that a remote peer sends. The mark goes with the copy.
+ * Marks a retained copy that acknowledgements may pass without delivering it: it was refused, or a login has hidden it.
+ * Such a copy holds back its own commits, and is not merged with a version that a remote peer sends. The mark goes with
+ * the copy.
  *
  * @param after the copy's changes have later commits than this one
  * @param upTo and none later than this one

@@ -22,12 +22,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment contents that this store must still deliver, as of one snapshot. An entry is written with the commit that adds a token, and
- * counts as a reference even after the document is evicted. It goes when a receipt arrives, when a change that drops the token is delivered
- * or needs no delivery, or when the application gives the document up.
+ * The attachment contents that this store must still deliver, as of one snapshot. An entry is written with the commit
+ * that adds a token, and counts as a reference even after the document is evicted. It goes when a receipt arrives, when
+ * a change that drops the token is delivered or needs no delivery, or when the application gives the document up.
  *
- * <p>Each entry is stored under three keys with the same value: by content, by document, and by collection and commit. The keys have the
- * collection's name, so that a transaction can remove an entry of a collection that has no number yet.
+ * <p>Each entry is stored under three keys with the same value: by content, by document, and by collection and commit.
+ * The keys have the collection's name, so that a transaction can remove an entry of a collection that has no number
+ * yet.
  */
 public final class UndeliveredContents {
     private final Image image;
@@ -61,7 +62,8 @@ public final class UndeliveredContents {
     /**
      * One document's token for an undelivered content.
      *
-     * @param commit the local commit that added the token, which is not synced until the content is; 0 if no commit waits for it
+     * @param commit the local commit that added the token, which is not synced until the content is; 0 if no commit
+     *     waits for it
      * @param version a version of the document that has the token
      * @param author the user who was logged in at that commit; empty for none
      */
@@ -75,7 +77,10 @@ public final class UndeliveredContents {
             return new Reference(id, document);
         }
 
-        /** The row of {@code system:losses} for a content that is gone. Where no commit waits for it, a server may well have it. */
+        /**
+         * The row of {@code system:losses} for a content that is gone. Where no commit waits for it, a server may well
+         * have it.
+         */
         public Loss loss(String detail) {
             return new Loss(
                     Loss.DAMAGED,
@@ -211,9 +216,10 @@ public final class UndeliveredContents {
     // ---- writing
 
     /**
-     * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its content is here.
-     * So does one that it writes again, since the server may have erased the content after a concurrent deletion.
-     * A token that a local commit drops keeps its entry, because that change may never be delivered.
+     * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its
+     * content is here. So does one that it writes again, since the server may have erased the content after a
+     * concurrent deletion. A token that a local commit drops keeps its entry, because that change may never be
+     * delivered.
      *
      * @param localCommit 0 for a version from a remote peer
      * @param old the contents that the document has referred to until now
@@ -277,7 +283,10 @@ public final class UndeliveredContents {
 
     // ---- audits
 
-    /** Whether entries were made for all contents that were here when the store first met this occasion, such as a server's store. */
+    /**
+     * Whether entries were made for all contents that were here when the store first met this occasion, such as a
+     * server's store.
+     */
     public boolean wasAudited(byte[] occasion) {
         return image.snapshot().get(audit(occasion).key()) != null;
     }

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The visible documents of a collection, or of a range of it, in the order of their ids or backwards. Holds the snapshot until closed. One thread. */
+/**
+ * The visible documents of a collection, or of a range of it, in the order of their ids or backwards. Holds the
+ * snapshot until closed. One thread.
+ */
 public final class DocumentScan implements Rows {
     /** Enough for most documents; it grows for the others. */
     private static final int BYTES = 1024;

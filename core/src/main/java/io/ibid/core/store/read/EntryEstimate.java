@@ -10,8 +10,8 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Guesses how many entries a span has: counts them while they are few, and beyond that takes the span's share of the index's weight in the
- * storage. Stateless.
+ * Guesses how many entries a span has: counts them while they are few, and beyond that takes the span's share of the
+ * index's weight in the storage. Stateless.
  */
 final class EntryEstimate {
 

@@ -14,10 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that stand in a span of an index with what the statement sees of them. Nothing but the entries is read where these
- * say all. Holds the snapshot until closed. One thread.
+ * The documents that stand in a span of an index with what the statement sees of them. Nothing but the entries is read
+ * where these say all. Holds the snapshot until closed. One thread.
  *
- * <p>Entries whose values were cut off stand together in groups, one per beginning, unsorted within; each group is sorted when it comes.
+ * <p>Entries whose values were cut off stand together in groups, one per beginning, unsorted within; each group is
+ * sorted when it comes.
  */
 final class EntryRows implements FoundRows {
 

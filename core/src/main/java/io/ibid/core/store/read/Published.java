@@ -32,9 +32,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as it was behind one commit. What {@code Store.published} gives out is durable: nothing in it can be taken back by a
- * power cut. May be read by any number of threads at once. Counted: whoever acquires it closes it once, and the last one releases
- * the snapshot.
+ * The store as it was behind one commit. What {@code Store.published} gives out is durable: nothing in it can be taken
+ * back by a power cut. May be read by any number of threads at once. Counted: whoever acquires it closes it once, and
+ * the last one releases the snapshot.
  */
 public final class Published implements AutoCloseable {
 
@@ -108,7 +108,10 @@ public final class Published implements AutoCloseable {
         return record == null ? retained().get(key) : record;
     }
 
-    /** The evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this snapshot is open. */
+    /**
+     * The evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this
+     * snapshot is open.
+     */
     public RetainedDocuments retained() {
         return new RetainedDocuments(image());
     }
@@ -135,7 +138,8 @@ public final class Published implements AutoCloseable {
     }
 
     /**
-     * The documents evicted after a commit, oldest first, those that have come back included. Reads the whole table of evictions.
+     * The documents evicted after a commit, oldest first, those that have come back included. Reads the whole table of
+     * evictions.
      *
      * @param max how many at most; where there are more, any of them
      */
@@ -144,14 +148,16 @@ public final class Published implements AutoCloseable {
     }
 
     /**
-     * The first four bytes of the commit chain at a commit, big-endian; 0 for commit 0, empty for a commit that is not ours or whose
-     * part of the chain was dropped.
+     * The first four bytes of the commit chain at a commit, big-endian; 0 for commit 0, empty for a commit that is not
+     * ours or whose part of the chain was dropped.
      */
     public OptionalInt chainTail(long commit) {
         return image().chainTail(commit);
     }
 
-    /** Those of the collections of which tombstones newer than the commit were forgotten; null: all user collections. */
+    /**
+     * Those of the collections of which tombstones newer than the commit were forgotten; null: all user collections.
+     */
     public List<String> reapedSince(long commit, @Nullable SortedSet<String> collections) {
         List<String> reaped = new ArrayList<>();
         for (String name : image().existing(collections)) {
@@ -172,7 +178,10 @@ public final class Published implements AutoCloseable {
         return image().tokens();
     }
 
-    /** The documents of which a remote peer has shown an older version and has not acknowledged ours since, at most so many. */
+    /**
+     * The documents of which a remote peer has shown an older version and has not acknowledged ours since, at most so
+     * many.
+     */
     public List<DocumentKey> repairs(StoreId remote, int max) {
         return image().repairs(remote, max);
     }
@@ -182,7 +191,10 @@ public final class Published implements AutoCloseable {
         return References.exist(image(), id);
     }
 
-    /** Up to {@code max} of the contents that documents refer to, in the order of their ids; {@code after} is null for the first ones. */
+    /**
+     * Up to {@code max} of the contents that documents refer to, in the order of their ids; {@code after} is null for
+     * the first ones.
+     */
     public List<AttachmentId> referenced(@Nullable AttachmentId after, int max) {
         return References.contents(image(), after, max);
     }

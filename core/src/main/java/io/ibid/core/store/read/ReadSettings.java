@@ -3,7 +3,8 @@ package io.ibid.core.store.read;
 /**
  * How documents are looked at.
  *
- * @param hideHusks {@code hide_husked_documents}: fields that survived a concurrent DELETE do not make a document visible
+ * @param hideHusks {@code hide_husked_documents}: fields that survived a concurrent DELETE do not make a document
+ *     visible
  */
 public record ReadSettings(boolean hideHusks) {
 

@@ -5,7 +5,10 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
-/** All that a snapshot has of one collection, tombstones and husks included, in the order of ids. Holds the snapshot until closed. One thread. */
+/**
+ * All that a snapshot has of one collection, tombstones and husks included, in the order of ids. Holds the snapshot
+ * until closed. One thread.
+ */
 public final class RecordScan implements AutoCloseable {
     private final DocumentScan scan;
 

@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts documents that an index does not have in order: long values that begin alike, and fields that a typing hides. One thread.
+ * Sorts documents that an index does not have in order: long values that begin alike, and fields that a typing hides.
+ * One thread.
  *
- * <p>One scan collects a {@link Position} of bounded size for each document, and each document is read again when its turn comes. If
- * the positions need more than half of the statement's memory, the scan keeps the first ones and is repeated for the rest.
+ * <p>One scan collects a {@link Position} of bounded size for each document, and each document is read again when its
+ * turn comes. If the positions need more than half of the statement's memory, the scan keeps the first ones and is
+ * repeated for the rest.
  */
 final class SortedRows extends StandingRows {
     /** Memory is reserved in steps of this size. The first step is free, so small sorts never ask. */
@@ -29,7 +31,8 @@ final class SortedRows extends StandingRows {
     }
 
     /**
-     * The place of a document in the order. Its key is abbreviated against {@link #reference}, since the keys mostly begin alike.
+     * The place of a document in the order. Its key is abbreviated against {@link #reference}, since the keys mostly
+     * begin alike.
      *
      * @param shared how many bytes the key has in common with the reference
      * @param rest the bytes that follow those

@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that belong to a span for a statement that declares types or reads in strict mode, and have no entry there.
+ * The documents that belong to a span for a statement that declares types or reads in strict mode, and have no entry
+ * there.
  *
- * <p>Such a statement may see a field as MISSING that has a value, of another type: that is true of nearly every pair of field and
- * type, so there are no entries for it. A scan whose span has MISSING in it therefore looks at all entries that agree with it in the
- * keys before: what the statement sees at these it finds as values of entries, because there is one for each combination of variants. In
- * strict mode most entries say themselves that nothing is hidden behind them, so this costs a scan and no look into documents.
+ * <p>Such a statement may see a field as MISSING that has a value, of another type: that is true of nearly every pair
+ * of field and type, so there are no entries for it. A scan whose span has MISSING in it therefore looks at all entries
+ * that agree with it in the keys before: what the statement sees at these it finds as values of entries, because there
+ * is one for each combination of variants. In strict mode most entries say themselves that nothing is hidden behind
+ * them, so this costs a scan and no look into documents.
  *
  * <p>Loose documents have not all their combinations as entries, and are looked at in any case. Stateless.
  */

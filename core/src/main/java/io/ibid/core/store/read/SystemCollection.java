@@ -8,7 +8,10 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One collection of the {@code system:} namespace: local, read-only, computed when read. Rows are asked for by any thread. */
+/**
+ * One collection of the {@code system:} namespace: local, read-only, computed when read. Rows are asked for by any
+ * thread.
+ */
 public interface SystemCollection {
 
     /** The name without {@code system:}. */

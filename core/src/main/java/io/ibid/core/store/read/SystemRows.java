@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collections of the {@code system:} namespace: four of the store's own, and those that others have registered. Any thread.
+ * The collections of the {@code system:} namespace: four of the store's own, and those that others have registered. Any
+ * thread.
  */
 public final class SystemRows implements SystemTarget {
 

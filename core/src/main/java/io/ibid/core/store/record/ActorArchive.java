@@ -9,11 +9,11 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The older part of the dictionary of actors, which stays on disk. Each opening of each peer adds actors, so a server would otherwise need
- * more memory, and more time to start, every day.
+ * The older part of the dictionary of actors, which stays on disk. Each opening of each peer adds actors, so a server
+ * would otherwise need more memory, and more time to start, every day.
  *
- * <p>An archived actor has a second entry, by which its number is found. Entries never change, so any snapshot that has them will do.
- * Thread-safe: the caches hold immutable entries, and a lost update costs one more read.
+ * <p>An archived actor has a second entry, by which its number is found. Entries never change, so any snapshot that has
+ * them will do. Thread-safe: the caches hold immutable entries, and a lost update costs one more read.
  */
 public final class ActorArchive implements Dictionary.Earlier<Actor> {
     private static final int CACHED = 2_048;

@@ -7,8 +7,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the content of an attachment: the letters EA and {@code SHA-256(0x02 || root || length)}, where root is the hash of the tree over
- * its chunks and length eight bytes, big-endian. In text 46 characters of base64url without padding. Immutable.
+ * Names the content of an attachment: the letters EA and {@code SHA-256(0x02 || root || length)}, where root is the
+ * hash of the tree over its chunks and length eight bytes, big-endian. In text 46 characters of base64url without
+ * padding. Immutable.
  */
 public final class AttachmentId implements Comparable<AttachmentId> {
     /** Length of {@link #bytes}. */

@@ -4,8 +4,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an attachment's token looks like: {@code {id, len, metadata}}, the id being 46 or 43 characters of base64url. Strict enough
- * that no object of an application is taken for one by accident. Stateless.
+ * What an attachment's token looks like: {@code {id, len, metadata}}, the id being 46 or 43 characters of base64url.
+ * Strict enough that no object of an application is taken for one by accident. Stateless.
  */
 public final class AttachmentToken {
 

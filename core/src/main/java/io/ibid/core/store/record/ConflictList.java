@@ -49,8 +49,8 @@ final class ConflictList {
     }
 
     /**
-     * An author that changes a field's type leaves a sibling too, but does not conflict with itself. Siblings of one type are always
-     * concurrent, even if they are from two histories of one author.
+     * An author that changes a field's type leaves a sibling too, but does not conflict with itself. Siblings of one
+     * type are always concurrent, even if they are from two histories of one author.
      */
     private static boolean isConflict(List<Sibling> siblings) {
         Sibling shown = siblings.getFirst();

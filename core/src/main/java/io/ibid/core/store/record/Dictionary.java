@@ -8,13 +8,15 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small numbers for long names (collections, actors, stores): 1, 2, 3… in the order of their first use. It only grows. Read by any
- * thread; grown by the holder of the write lock, provisionally until the batch that tells the disk was written, because a number
- * that is used in a record but unknown after a restart would be a corrupt record.
+ * Small numbers for long names (collections, actors, stores): 1, 2, 3… in the order of their first use. It only grows.
+ * Read by any thread; grown by the holder of the write lock, provisionally until the batch that tells the disk was
+ * written, because a number that is used in a record but unknown after a restart would be a corrupt record.
  */
 public final class Dictionary<T> {
 
-    /** Holds the entries that come before a dictionary's own: the dictionary below an overlay, or an archive on disk. */
+    /**
+     * Holds the entries that come before a dictionary's own: the dictionary below an overlay, or an archive on disk.
+     */
     interface Earlier<T> {
         /** Returns 0 for an unknown name. */
         int find(T name);
@@ -49,8 +51,8 @@ public final class Dictionary<T> {
     }
 
     /**
-     * A dictionary that knows what this one knows now, and takes further names for itself alone. What is decided but not yet applied
-     * may never happen: it must not use up numbers, or replicas would differ.
+     * A dictionary that knows what this one knows now, and takes further names for itself alone. What is decided but
+     * not yet applied may never happen: it must not use up numbers, or replicas would differ.
      */
     Dictionary<T> overlay() {
         Earlier<T> parent = new Earlier<>() {
@@ -132,7 +134,10 @@ public final class Dictionary<T> {
         return resident.offset();
     }
 
-    /** Frees the memory of the entries up to this number, which {@link Earlier} has from now on. Holder of the write lock. */
+    /**
+     * Frees the memory of the entries up to this number, which {@link Earlier} has from now on. Holder of the write
+     * lock.
+     */
     void releaseUpTo(int number) {
         Resident before = resident;
         int released = number - before.offset();
@@ -159,7 +164,9 @@ public final class Dictionary<T> {
         written = size;
     }
 
-    /** The batch with the new entries will not be written. Holder of the write lock; no reader has seen their numbers. */
+    /**
+     * The batch with the new entries will not be written. Holder of the write lock; no reader has seen their numbers.
+     */
     void discardUnwritten() {
         for (int number = size; number > written; number--) {
             numbers.remove(name(number));

@@ -12,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a document has in an index: a pure function of its record, which maintenance, building and checking share.
+ * The entries that a document has in an index: a pure function of its record, which maintenance, building and checking
+ * share.
  *
- * <p>A visible document has one entry, with the values that a reader sees who declares nothing. Where fields have hidden variants there
- * are more, see {@link VariantEntries}. Stateless.
+ * <p>A visible document has one entry, with the values that a reader sees who declares nothing. Where fields have
+ * hidden variants there are more, see {@link VariantEntries}. Stateless.
  */
 public final class DocumentEntries {
 

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A document as a statement sees it that sees everything: fields are read from the record's bytes, in place. Immutable; not tied to
- * a snapshot.
+ * A document as a statement sees it that sees everything: fields are read from the record's bytes, in place. Immutable;
+ * not tied to a snapshot.
  */
 public class DocumentRow implements Row {
 

@@ -3,8 +3,8 @@ package io.ibid.core.store.record;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * A document as it will be stored, all but the number of its commit. So a document can be encoded while it is being decided on, when
- * that number is not known yet, and the bytes serve the transaction's own reads as well.
+ * A document as it will be stored, all but the number of its commit. So a document can be encoded while it is being
+ * decided on, when that number is not known yet, and the bytes serve the transaction's own reads as well.
  *
  * @param flags see {@link RecordFlags}
  * @param body the record behind its head

@@ -2,7 +2,10 @@ package io.ibid.core.store.record;
 
 import io.ibid.core.value.ByteWriter;
 
-/** The keys of the table of change feeds (docs/internals/storage.md): the table's letter, the kind, then the feed's number. Stateless. */
+/**
+ * The keys of the table of change feeds (docs/internals/storage.md): the table's letter, the kind, then the feed's
+ * number. Stateless.
+ */
 public final class FeedKeys {
     public static final byte TABLE = 'F';
 

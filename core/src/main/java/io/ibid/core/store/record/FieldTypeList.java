@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The result of {@code field_types(document)}: what the JSON of a document does not tell about it. An export stores this list, so that an
- * import can write each field with the type that it had. One use.
+ * The result of {@code field_types(document)}: what the JSON of a document does not tell about it. An export stores
+ * this list, so that an import can write each field with the type that it had. One use.
  */
 final class FieldTypeList {
     private final DocumentRow row;

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The key space (docs/internals/storage.md): the first byte names the table, numbers that must sort are big-endian, document ids stand last in
- * their order-preserving form. Stateless.
+ * The key space (docs/internals/storage.md): the first byte names the table, numbers that must sort are big-endian,
+ * document ids stand last in their order-preserving form. Stateless.
  */
 public final class Keys {
 

@@ -15,8 +15,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The value of a document that is not plain, and which of its slots that value expresses: those that hold exactly one cell, a
- * register or an attachment, and are shown. Confined to one use.
+ * The value of a document that is not plain, and which of its slots that value expresses: those that hold exactly one
+ * cell, a register or an attachment, and are shown. Confined to one use.
  */
 final class Leaves {
 

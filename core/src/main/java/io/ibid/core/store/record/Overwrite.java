@@ -16,8 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most common UPDATE: new scalars for registers at the top of a plain document. Its shape stays, so all other fields are copied as
- * bytes and never become cells. The record is the same, byte for byte, as if the kernel had made it. Confined to one use.
+ * The most common UPDATE: new scalars for registers at the top of a plain document. Its shape stays, so all other
+ * fields are copied as bytes and never become cells. The record is the same, byte for byte, as if the kernel had made
+ * it. Confined to one use.
  */
 public final class Overwrite {
     private final Record record;

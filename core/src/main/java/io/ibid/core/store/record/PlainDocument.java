@@ -17,9 +17,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A received delta that is a whole document of registers, without conflicts or removals. Its leaves are validated, but still as they came
- * from the wire. A store that does not have the document needs no merge, and writes the record straight from them. Most documents of a
- * first sync are like this. The sender's counterpart is {@link PlainFields}. Immutable.
+ * A received delta that is a whole document of registers, without conflicts or removals. Its leaves are validated, but
+ * still as they came from the wire. A store that does not have the document needs no merge, and writes the record
+ * straight from them. Most documents of a first sync are like this. The sender's counterpart is {@link PlainFields}.
+ * Immutable.
  */
 public final class PlainDocument {
     private final VersionVector vv;

@@ -11,8 +11,9 @@ import io.ibid.core.value.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored document as it is sent to a peer that has nothing of it, read straight from its record. It has only registers, each with one
- * cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Nobody changes its parts.
+ * A stored document as it is sent to a peer that has nothing of it, read straight from its record. It has only
+ * registers, each with one cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Nobody changes
+ * its parts.
  *
  * @param dots the events of EXIST and of each leaf
  * @param leaves the CBOR of all leaves, one after the other

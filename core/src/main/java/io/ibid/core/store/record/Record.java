@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a store has of one document: the value that readers are shown, in the binary form, and behind it the causal part, which
- * is decoded only when a peer merges, extracts or looks behind the value. Immutable; keeps no snapshot open.
+ * All that a store has of one document: the value that readers are shown, in the binary form, and behind it the causal
+ * part, which is decoded only when a peer merges, extracts or looks behind the value. Immutable; keeps no snapshot
+ * open.
  */
 public final class Record {
 

@@ -11,7 +11,10 @@ public final class RecordFlags {
     public static final int TYPED = 4;
     /** A field has variants of other types behind the one that is shown. */
     public static final int HIDDEN = 8;
-    /** Nothing is left but the knowledge of what was removed: instead of the value stand the hour of expiry and the hint. */
+    /**
+     * Nothing is left but the knowledge of what was removed: instead of the value stand the hour of expiry and the
+     * hint.
+     */
     public static final int TOMBSTONE = 16;
 
     static final int ALL = 31;

@@ -19,12 +19,12 @@ import io.ibid.core.value.Value;
 /**
  * Encodes documents as records (docs/internals/storage.md): flags, commit, value, tail.
  *
- * <p>The cells that readers are shown <em>are</em> the value, so the tail names for each leaf of it only the event that wrote it, in
- * the order of the leaves, and nothing at all when one event wrote everything. What the value cannot express (siblings, removals,
- * hidden variants, counters, markers of empty maps) stands in full behind it.
+ * <p>The cells that readers are shown <em>are</em> the value, so the tail names for each leaf of it only the event that
+ * wrote it, in the order of the leaves, and nothing at all when one event wrote everything. What the value cannot
+ * express (siblings, removals, hidden variants, counters, markers of empty maps) stands in full behind it.
  *
- * <p>Nearly all documents are plain: every slot holds one value, and none stands in another's way. Their slots are the leaves of the
- * value already, in order, so the value is written without working out a reading first.
+ * <p>Nearly all documents are plain: every slot holds one value, and none stands in another's way. Their slots are the
+ * leaves of the value already, in order, so the value is written without working out a reading first.
  *
  * <p>Confined to one thread; the dictionary of actors may grow.
  */
@@ -55,8 +55,8 @@ public final class RecordWriter {
     }
 
     /**
-     * Encodes a document as it becomes when the event that has just inserted it also writes these fields: the same bytes as if they had
-     * become cells first, for a fraction of the work.
+     * Encodes a document as it becomes when the event that has just inserted it also writes these fields: the same
+     * bytes as if they had become cells first, for a fraction of the work.
      *
      * @param document with nothing but EXIST so far
      * @param fields {@link TypedFields#arePlain plain}; its {@code _id} is left out

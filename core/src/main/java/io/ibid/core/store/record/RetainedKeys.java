@@ -3,7 +3,10 @@ package io.ibid.core.store.record;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 
-/** The keys of the table of retained documents (docs/internals/storage.md): the table's letter, the kind, then what the kind asks for. Stateless. */
+/**
+ * The keys of the table of retained documents (docs/internals/storage.md): the table's letter, the kind, then what the
+ * kind asks for. Stateless.
+ */
 public final class RetainedKeys {
     public static final byte TABLE = 'K';
 

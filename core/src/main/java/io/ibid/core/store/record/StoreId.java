@@ -4,8 +4,8 @@ import io.ibid.core.platform.Hex;
 import java.nio.ByteBuffer;
 
 /**
- * Names one store: 16 random bytes, made when the database is created, and made anew when a copy or a restored backup was found.
- * Ordered as unsigned bytes. Immutable.
+ * Names one store: 16 random bytes, made when the database is created, and made anew when a copy or a restored backup
+ * was found. Ordered as unsigned bytes. Immutable.
  */
 public record StoreId(long high, long low) implements Comparable<StoreId> {
 

@@ -11,7 +11,8 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * Writes the tail of a record: the causal part of a document, in terms of its value. {@link TailReader} is the mirror image.
+ * Writes the tail of a record: the causal part of a document, in terms of its value. {@link TailReader} is the mirror
+ * image.
  *
  * <p>Confined to one thread; the dictionary of actors may grow.
  */

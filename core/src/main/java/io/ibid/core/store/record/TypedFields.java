@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides as which CRDT types the plain values of a statement are written: a declared field as declared, any other as the mode says.
- * Refuses what does not fit. Immutable.
+ * Decides as which CRDT types the plain values of a statement are written: a declared field as declared, any other as
+ * the mode says. Refuses what does not fit. Immutable.
  */
 public record TypedFields(Typing typing) {
 
@@ -35,8 +35,8 @@ public record TypedFields(Typing typing) {
     }
 
     /**
-     * Whether all fields of a document but its id become registers as they are given, or maps of such ones: nearly always. Then
-     * {@link RecordWriter#inserted} can do without cells.
+     * Whether all fields of a document but its id become registers as they are given, or maps of such ones: nearly
+     * always. Then {@link RecordWriter#inserted} can do without cells.
      */
     public boolean arePlain(Value.Struct document) {
         return typing.declared().isEmpty() && isPlainMap(document, 1);

@@ -7,8 +7,9 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 
 /**
- * A document as a statement sees it that declares fields or reads in strict mode: a declared field shows the declared variant and no
- * other, an undeclared one in strict mode only a register. For records whose hidden variants do not matter. Immutable.
+ * A document as a statement sees it that declares fields or reads in strict mode: a declared field shows the declared
+ * variant and no other, an undeclared one in strict mode only a register. For records whose hidden variants do not
+ * matter. Immutable.
  */
 final class TypedRow extends DocumentRow {
 

@@ -12,8 +12,9 @@ import io.ibid.core.value.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what a statement with definitions, or in strict mode, sees of a document whose fields have several variants: for each
- * field the one it asks for, shown by default or not. Rare, so it builds the value anew. Confined to one use.
+ * Works out what a statement with definitions, or in strict mode, sees of a document whose fields have several
+ * variants: for each field the one it asks for, shown by default or not. Rare, so it builds the value anew. Confined to
+ * one use.
  */
 final class VariantChoice {
 

@@ -15,12 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The entries of a document that has several variants of a field: one for each combination of values that a statement might see by
- * declaring types, the shown one first. MISSING, which any field may be to a statement that asks for another type, is only among them
- * when it is what is shown: whoever looks for it has to look at all documents anyway, see {@code StrayRows}.
+ * The entries of a document that has several variants of a field: one for each combination of values that a statement
+ * might see by declaring types, the shown one first. MISSING, which any field may be to a statement that asks for
+ * another type, is only among them when it is what is shown: whoever looks for it has to look at all documents anyway,
+ * see {@code StrayRows}.
  *
- * <p>Variants multiply, and a remote peer decides how many there are. With more than {@link StoreThreshold#INDEX_VARIANT_COMBINATIONS} there is the
- * shown one only, and the document is named as a loose one, which scans by declaring statements look at one by one. One use.
+ * <p>Variants multiply, and a remote peer decides how many there are. With more than
+ * {@link StoreThreshold#INDEX_VARIANT_COMBINATIONS} there is the shown one only, and the document is named as a loose
+ * one, which scans by declaring statements look at one by one. One use.
  */
 final class VariantEntries {
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A server's signature on one version of a document, as it travels with an entry. Immutable.
  *
- * <p>The signed form of a version is a complete delta of its live cells. Replicas with equal version vectors have equal live cells, but
- * each purges removals in its own time. So the signature carries what the server knew of removals, and any replica of the version can
- * rebuild the signed form from its own cells.
+ * <p>The signed form of a version is a complete delta of its live cells. Replicas with equal version vectors have equal
+ * live cells, but each purges removals in its own time. So the signature carries what the server knew of removals, and
+ * any replica of the version can rebuild the signed form from its own cells.
  *
  * @param proof begins with the {@link #authority}; the rest is opaque to the store
  * @param removals the signed form without its slots; null if it has no reap vector, epoch or hint
@@ -33,7 +33,10 @@ public record VersionSignature(byte[] proof, @Nullable Delta removals) {
                 .fixed32();
     }
 
-    /** The {@linkplain #idOf id} of the authority that the proof names. A device gets another one when it logs in at another region. */
+    /**
+     * The {@linkplain #idOf id} of the authority that the proof names. A device gets another one when it logs in at
+     * another region.
+     */
     public int authority() {
         return proof.length < Integer.BYTES ? 0 : new ByteReader(proof).fixed32();
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides after the remote peer's HELLO whether a session may continue. It rejects connections to this peer itself, revoked logins, peers that recently
- * broke the protocol, and duplicate connections. Loop only.
+ * Decides after the remote peer's HELLO whether a session may continue. It rejects connections to this peer itself,
+ * revoked logins, peers that recently broke the protocol, and duplicate connections. Loop only.
  */
 final class Admission {
     private static final Logger log = Logs.of(Admission.class);
@@ -80,14 +80,20 @@ final class Admission {
         DuplicateLinks.resolve(self, session, remote, ofPeer);
     }
 
-    /** Resume tokens are kept by store id. A peer that took another's id could move that token past changes that it may not write. */
+    /**
+     * Resume tokens are kept by store id. A peer that took another's id could move that token past changes that it may
+     * not write.
+     */
     private void rejectIfStoreIsTaken(Session session, RemotePeer remote) {
         if (!remote.grant().permissions().writesEverything() && peers.isStoreTaken(remote)) {
             session.fail(FaultCode.DENIED, "store id " + remote.storeId() + " belongs to another peer");
         }
     }
 
-    /** If one of our own sessions sent the nonce, this peer has dialed itself. Otherwise a copy of its folder is running. */
+    /**
+     * If one of our own sessions sent the nonce, this peer has dialed itself. Otherwise a copy of its folder is
+     * running.
+     */
     private void rejectOwnKey(Session session, byte[] remoteNonce, List<Session> all) {
         if (all.stream().anyMatch(other -> Arrays.equals(other.nonce(), remoteNonce))) {
             session.fail(

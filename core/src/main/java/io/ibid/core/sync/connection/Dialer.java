@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps a connection to one configured address: dials it, and reconnects after a {@link ReconnectBackoff} when the dial fails or the
- * session ends. A failure is logged as a warning once, and again only when its cause changes or after a success. Loop only.
+ * Keeps a connection to one configured address: dials it, and reconnects after a {@link ReconnectBackoff} when the dial
+ * fails or the session ends. A failure is logged as a warning once, and again only when its cause changes or after a
+ * success. Loop only.
  *
  * <pre>
  * Idle --> Dialing --> Connected --> Standby
@@ -32,8 +33,8 @@ final class Dialer implements Links.Dialler {
     private static final Logger log = Logs.of(Dialer.class);
 
     /**
-     * The delay after the remote peer has rejected us as a duplicate of a connection that is dead on our side. The remote peer will notice
-     * that, but may be unable to dial us.
+     * The delay after the remote peer has rejected us as a duplicate of a connection that is dead on our side. The
+     * remote peer will notice that, but may be unable to dial us.
      */
     private static final long HALF_OPEN_RETRY_MS = 1_000;
 
@@ -191,7 +192,10 @@ final class Dialer implements Links.Dialler {
         backOff(session.retryAfterMs(), error != null && error.isMisconfiguration());
     }
 
-    /** A peer that is starting, stopping or asleep ends a few handshakes without a reason, so only a series of them is a failure. */
+    /**
+     * A peer that is starting, stopping or asleep ends a few handshakes without a reason, so only a series of them is a
+     * failure.
+     */
     private void onSilentClose(ConnectionFailure failure) {
         if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentCloses)) {
             reportFailure(failure);

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 
 /**
- * Logs the ERROR that ends a session. A cause that recurs until a setting is changed, such as a wrong database id, is a warning only once
- * for each address, until a handshake from there succeeds. Loop only.
+ * Logs the ERROR that ends a session. A cause that recurs until a setting is changed, such as a wrong database id, is a
+ * warning only once for each address, until a handshake from there succeeds. Loop only.
  */
 final class DisconnectLog {
     private static final Logger log = Logs.of(DisconnectLog.class);

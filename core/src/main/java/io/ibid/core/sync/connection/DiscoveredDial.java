@@ -18,8 +18,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to a discovered peer. As in Happy Eyeballs (RFC 8305), the next address is dialed when the previous one has failed
- * or has not answered for a moment, and the first connection wins. Loop only.
+ * One attempt to connect to a discovered peer. As in Happy Eyeballs (RFC 8305), the next address is dialed when the
+ * previous one has failed or has not answered for a moment, and the first connection wins. Loop only.
  */
 final class DiscoveredDial {
     private static final Link.Handler IGNORE = new Link.Handler() {
@@ -124,7 +124,10 @@ final class DiscoveredDial {
         }
     }
 
-    /** @param hasOtherLink whether another session with the same peer remains, so that a duplicate is no sign that the peer has declined */
+    /**
+     * @param hasOtherLink whether another session with the same peer remains, so that a duplicate is no sign that the
+     *     peer has declined
+     */
     void onClosed(Session session, String reason, boolean hasOtherLink) {
         FaultCode error = session.error();
         ConnectionFailure cause = session.failure();

@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The sessions with discovered peers: dials and closes them for the connection chooser, and admits only those that are in this peer's sync
- * group and within its limits. Both ends check, and the dialer's {@link LinkTerms} tell them whether a link is a discovered one. Loop only.
+ * The sessions with discovered peers: dials and closes them for the connection chooser, and admits only those that are
+ * in this peer's sync group and within its limits. Both ends check, and the dialer's {@link LinkTerms} tell them
+ * whether a link is a discovered one. Loop only.
  */
 final class DiscoveredLinks implements MeshLinks {
     private final SyncHost host;
@@ -184,7 +185,10 @@ final class DiscoveredLinks implements MeshLinks {
         }
     }
 
-    /** Of two equally good links, the one that the user has asked for stays, so that the rule neither counts nor closes it. */
+    /**
+     * Of two equally good links, the one that the user has asked for stays, so that the rule neither counts nor closes
+     * it.
+     */
     private static void preferConfigured(Session a, Session b) {
         int order = a.origin().compareTo(b.origin());
         if (order != 0

@@ -7,8 +7,9 @@ import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
 /**
- * Decides which of several links between two peers stays: the one with the best profile, and among equals the one that the peer with the
- * smaller key dialed. Both peers must reach the same decision, or each would close the link that the other keeps. Loop only.
+ * Decides which of several links between two peers stays: the one with the best profile, and among equals the one that
+ * the peer with the smaller key dialed. Both peers must reach the same decision, or each would close the link that the
+ * other keeps. Loop only.
  */
 final class DuplicateLinks {
     static final String DUPLICATE = "there is another link between the two peers";
@@ -17,7 +18,8 @@ final class DuplicateLinks {
     private DuplicateLinks() {}
 
     /**
-     * Fails the session that has just received HELLO, or older ones with the same peer. A worse link stays until {@link #replaceWorse}.
+     * Fails the session that has just received HELLO, or older ones with the same peer. A worse link stays until
+     * {@link #replaceWorse}.
      *
      * @param ofPeer all sessions with the remote peer
      */
@@ -29,7 +31,10 @@ final class DuplicateLinks {
         }
     }
 
-    /** If one peer dialed both links, only that peer knows whether the older is alive. The other peer serves both until it has decided. */
+    /**
+     * If one peer dialed both links, only that peer knows whether the older is alive. The other peer serves both until
+     * it has decided.
+     */
     private static void resolve(PeerKey self, Session newer, Session older, RemotePeer remote) {
         boolean dialedNewer = newer.link().isDialler();
         if (dialedNewer == older.link().isDialler()) {
@@ -60,7 +65,10 @@ final class DuplicateLinks {
         }
     }
 
-    /** A dialer admits a second link only if the first is dead at its end. That one is half open here, and holds what the new one resumes. */
+    /**
+     * A dialer admits a second link only if the first is dead at its end. That one is half open here, and holds what
+     * the new one resumes.
+     */
     private static boolean isRedial(Session newer, Session older, RemotePeer remote) {
         RemotePeer olderRemote = older.remote();
         return older.isOpen()

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last failure of each remote peer that has tried to connect to this one. A rejected peer keeps retrying, so a failure that does not
- * recur is forgotten. Loop only.
+ * The last failure of each remote peer that has tried to connect to this one. A rejected peer keeps retrying, so a
+ * failure that does not recur is forgotten. Loop only.
  */
 public final class RecentRejections {
     private record Entry(Rejection rejection, long atMs) {}
@@ -45,7 +45,10 @@ public final class RecentRejections {
         entries.remove(host(address));
     }
 
-    /** A peer that found no capacity here is content with a link to another, so this forgets it once it is, or has just been, in the mesh. */
+    /**
+     * A peer that found no capacity here is content with a link to another, so this forgets it once it is, or has just
+     * been, in the mesh.
+     */
     public void onMeshChanged(Predicate<PeerKey> isInMesh) {
         Predicate<PeerKey> wasInMesh = mesh;
         mesh = isInMesh;

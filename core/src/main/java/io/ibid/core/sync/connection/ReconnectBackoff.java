@@ -5,8 +5,9 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.function.LongSupplier;
 
 /**
- * The delay before a {@link Dialer} reconnects: exponential backoff, with jitter so that many devices do not return at the same moment.
- * Most outages are short, so the delay has a low cap at first and a higher one once the outage has lasted. Loop only.
+ * The delay before a {@link Dialer} reconnects: exponential backoff, with jitter so that many devices do not return at
+ * the same moment. Most outages are short, so the delay has a low cap at first and a higher one once the outage has
+ * lasted. Loop only.
  */
 public final class ReconnectBackoff {
     private static final long MIN_DELAY_MS = 100;

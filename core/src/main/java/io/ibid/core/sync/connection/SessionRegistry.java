@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Owns the sessions of one database and the dialers that create them. It follows each session from its connection to its end, and reports
- * each step to the session's {@link Dialer} and to the remote peer's {@link PeerProgress}. Loop only.
+ * Owns the sessions of one database and the dialers that create them. It follows each session from its connection to
+ * its end, and reports each step to the session's {@link Dialer} and to the remote peer's {@link PeerProgress}. Loop
+ * only.
  */
 public final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private static final Logger log = Logs.of(SessionRegistry.class);
@@ -456,7 +457,9 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         return isRunning ? dialers.values().stream().map(Dialer::status).toList() : List.of();
     }
 
-    /** Returns the smallest {@link Sender#deliveredUpTo} of all sessions, or {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the smallest {@link Sender#deliveredUpTo} of all sessions, or {@link Long#MAX_VALUE} if there is none.
+     */
     public long deliveredUpTo() {
         return sessions.keySet().stream()
                 .filter(Session::wasOpened)

@@ -1,6 +1,6 @@
 /**
- * Which sessions exist. {@link io.ibid.core.sync.connection.SessionRegistry} owns them, a {@code Dialer} reconnects after a
- * {@code ReconnectBackoff}, and {@code Admission} rejects the unwanted ones.
+ * Which sessions exist. {@link io.ibid.core.sync.connection.SessionRegistry} owns them, a {@code Dialer} reconnects
+ * after a {@code ReconnectBackoff}, and {@code Admission} rejects the unwanted ones.
  */
 @NullMarked
 package io.ibid.core.sync.connection;

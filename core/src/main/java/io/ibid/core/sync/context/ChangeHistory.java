@@ -6,8 +6,9 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
 
 /**
- * Remembers which commits of this process have changed a document, while the store knows only the last. So a refused change does not keep
- * earlier commits from counting as synced. Documents are known by a hash, and every doubt gives an earlier commit. Loop only.
+ * Remembers which commits of this process have changed a document, while the store knows only the last. So a refused
+ * change does not keep earlier commits from counting as synced. Documents are known by a hash, and every doubt gives an
+ * earlier commit. Loop only.
  */
 public final class ChangeHistory {
     /** The hash of a large commit, which may have changed any document. */
@@ -51,7 +52,10 @@ public final class ChangeHistory {
         return 31 * key.collection().hashCode() + Arrays.hashCode(key.id().bytes());
     }
 
-    /** The last commit before the document's first change after this commit; the commit itself if the history does not tell. */
+    /**
+     * The last commit before the document's first change after this commit; the commit itself if the history does not
+     * tell.
+     */
     public long unchangedUpTo(DocumentKey key, long commit) {
         int hash = hash(key);
         long unchanged = commit;

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the tail of the change index, as far as it consists of small commits, for all senders of a database. A sender that is caught up
- * finds the next edit here, without opening a scan of the index. Unlike the index, the cache may name a document more than once. Loop only.
+ * Caches the tail of the change index, as far as it consists of small commits, for all senders of a database. A sender
+ * that is caught up finds the next edit here, without opening a scan of the index. Unlike the index, the cache may name
+ * a document more than once. Loop only.
  */
 public final class RecentChanges {
     private final ChangeHistory history = new ChangeHistory();

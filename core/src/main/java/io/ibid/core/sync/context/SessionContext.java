@@ -11,8 +11,8 @@ import java.util.List;
 public interface SessionContext {
 
     /**
-     * Runs the body, unless the session has ended, and then flushes the messages that it queued. A protocol violation or an unreadable store
-     * ends the session. Every timer and completion callback of a direction must go through here.
+     * Runs the body, unless the session has ended, and then flushes the messages that it queued. A protocol violation
+     * or an unreadable store ends the session. Every timer and completion callback of a direction must go through here.
      */
     void event(Runnable body);
 
@@ -21,10 +21,16 @@ public interface SessionContext {
 
     LinkProfile profile();
 
-    /** Whether the database has so many sessions that it cannot afford an empty unit for each of them after every commit. */
+    /**
+     * Whether the database has so many sessions that it cannot afford an empty unit for each of them after every
+     * commit.
+     */
     boolean isCrowded();
 
-    /** The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has announced a limit. */
+    /**
+     * The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has
+     * announced a limit.
+     */
     long remoteEntryMemoryBytes();
 
     /** How far the remote peer may be ahead of what we have staged. */
@@ -32,7 +38,10 @@ public interface SessionContext {
         return Math.min(config.creditBytes(), profile().creditBytes());
     }
 
-    /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is capacity. */
+    /**
+     * The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is
+     * capacity.
+     */
     int bulkAllowance();
 
     /** As {@link #bulkAllowance}, for a large unit of the live lane, which goes first. */
@@ -50,7 +59,10 @@ public interface SessionContext {
     /** The bytes that the link has accepted but not sent yet. */
     long queuedBytes();
 
-    /** The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes to. */
+    /**
+     * The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes
+     * to.
+     */
     void enqueueRepairs(List<Message.NeededDocument> behind);
 
     /** Has the sender send these documents, whatever the remote peer subscribes to. */
@@ -59,16 +71,24 @@ public interface SessionContext {
     /** Has the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);
 
-    /** Whether the sender has resumed an interrupted lane although this peer has more evictions than a session names. */
+    /**
+     * Whether the sender has resumed an interrupted lane although this peer has more evictions than a session names.
+     */
     boolean hasResumedDespiteEvictions();
 
-    /** Whether the receiver may show the remote peer no resume token, by which that peer would find that it was rolled back. */
+    /**
+     * Whether the receiver may show the remote peer no resume token, by which that peer would find that it was rolled
+     * back.
+     */
     boolean mayResumeWithoutToken(Published snapshot);
 
     /** Sends an ERROR and ends the session. */
     void fail(FaultCode code, String text);
 
-    /** Sends an ERROR and ends the session. Whichever peer dialed waits about {@code retryAfterMs} or more before it reconnects. */
+    /**
+     * Sends an ERROR and ends the session. Whichever peer dialed waits about {@code retryAfterMs} or more before it
+     * reconnects.
+     */
     void fail(FaultCode code, String text, long retryAfterMs);
 
     boolean isEnded();

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key with which both peers of a session hash documents for reconciliation. It is derived from both nonces, so collisions cannot be
- * prepared. Also caches the fingerprint of the receiver's last scan, because the sender usually needs the same one. Loop only, except {@link
+ * The key with which both peers of a session hash documents for reconciliation. It is derived from both nonces, so
+ * collisions cannot be prepared. Also caches the fingerprint of the receiver's last scan, because the sender usually
+ * needs the same one. Loop only, except {@link
  * #hash}.
  */
 public final class SessionKey {
@@ -34,8 +35,8 @@ public final class SessionKey {
     }
 
     /**
-     * Like {@link #hash}, for HELD. Its key is the same in every session if the remote peer resumes transfers, so that the sender picks the
-     * same false positives again. A prepared collision only adds one of those.
+     * Like {@link #hash}, for HELD. Its key is the same in every session if the remote peer resumes transfers, so that
+     * the sender picks the same false positives again. A prepared collision only adds one of those.
      */
     public ItemHash heldHash(RemotePeer remote) {
         return remote.resumesTransfers() ? new ItemHash(new byte[0], new byte[0]) : hash();

@@ -33,7 +33,10 @@ public record SyncConfig(
         long unitBytesMax,
         long tombstoneTtlHours) {
 
-    /** The size at which a list is continued in the next message. A frame may hold two lists, after smaller messages that waited for it. */
+    /**
+     * The size at which a list is continued in the next message. A frame may hold two lists, after smaller messages
+     * that waited for it.
+     */
     public int listBytesMax() {
         return Math.min(SyncThreshold.LIST_BYTES.intValue(), frameBytesMax / 4);
     }

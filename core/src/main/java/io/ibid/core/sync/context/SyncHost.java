@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The parts of a database that all its sessions share. A session hands them on: a class that needs a part by itself takes it in its
- * constructor. Loop only.
+ * The parts of a database that all its sessions share. A session hands them on: a class that needs a part by itself
+ * takes it in its constructor. Loop only.
  *
  * @param snapshots see {@link #published}
  * @param writers see {@link #writer}
@@ -71,7 +71,10 @@ public record SyncHost(
         onStatusChanged.run();
     }
 
-    /** Shows the error as the remote peer's {@code last_error}, unless the peer was never admitted. Does not end a session. */
+    /**
+     * Shows the error as the remote peer's {@code last_error}, unless the peer was never admitted. Does not end a
+     * session.
+     */
     public void reportError(RemotePeer remote, String error) {
         PeerProgress known = peers.find(remote.peerKey());
         if (known != null) {

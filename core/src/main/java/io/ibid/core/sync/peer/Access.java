@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count: this peer's sync scopes,
- * which limit only what it sends and may change at any time; the remote peer's grant, which is constant within a session; and this peer's
- * own login.
+ * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count:
+ * this peer's sync scopes, which limit only what it sends and may change at any time; the remote peer's grant, which is
+ * constant within a session; and this peer's own login.
  *
- * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from there only back to that
- * device. Only that device and servers may write it.
+ * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from
+ * there only back to that device. Only that device and servers may write it.
  *
  * <p>The questions about a document are safe on any thread; the rest is loop only.
  */
@@ -40,7 +40,9 @@ public final class Access {
         this.isServer = isServer;
     }
 
-    /** Whether this peer is a regional server: a server to the peers that dial it, and a device to those that it dials. */
+    /**
+     * Whether this peer is a regional server: a server to the peers that dial it, and a device to those that it dials.
+     */
     public boolean isRegional() {
         return isRegional;
     }
@@ -70,7 +72,10 @@ public final class Access {
         login = next;
     }
 
-    /** Lets this server sign the versions that it sends to read-only devices. Must precede the login that names its authority. */
+    /**
+     * Lets this server sign the versions that it sends to read-only devices. Must precede the login that names its
+     * authority.
+     */
     public void setSigner(VersionSigner next) {
         signer = next;
     }
@@ -89,7 +94,10 @@ public final class Access {
         return !isServer && !login.authorities().isEmpty();
     }
 
-    /** What this peer hands over of the documents that the remote peer may read. A regional server answers for all that it holds. */
+    /**
+     * What this peer hands over of the documents that the remote peer may read. A regional server answers for all that
+     * it holds.
+     */
     public Handover handover(RemotePeer remote) {
         Permissions own = remote.checksLogin() && !isServer ? login.grant().permissions() : Permissions.ALL;
         return new Handover(
@@ -144,8 +152,8 @@ public final class Access {
     }
 
     /**
-     * Whether the remote peer may see a hash of the document's id, and its version vector. A peer that may only write the document needs
-     * these to send no more than we lack.
+     * Whether the remote peer may see a hash of the document's id, and its version vector. A peer that may only write
+     * the document needs these to send no more than we lack.
      */
     public boolean mayCompare(RemotePeer remote, DocumentKey key) {
         return mayRead(remote, key) || mayWrite(remote, key);

@@ -105,7 +105,10 @@ public record RemotePeer(
         return has(Message.Hello.SIGNED_VERSIONS);
     }
 
-    /** Whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and no permissions apply. */
+    /**
+     * Whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and no
+     * permissions apply.
+     */
     public boolean checksLogin() {
         return isServer() || grant.issuedAtMs() > 0;
     }

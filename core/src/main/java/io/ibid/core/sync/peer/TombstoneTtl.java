@@ -4,8 +4,9 @@ import io.ibid.core.env.Logs;
 import org.slf4j.Logger;
 
 /**
- * How long tombstones are kept: as long as configured, but no longer than any server that this device connects to keeps them. A tombstone
- * that outlived the server's would be new to the server, and would circulate for ever. In all hours here, 0 means for ever. Loop only.
+ * How long tombstones are kept: as long as configured, but no longer than any server that this device connects to keeps
+ * them. A tombstone that outlived the server's would be new to the server, and would circulate for ever. In all hours
+ * here, 0 means for ever. Loop only.
  */
 public final class TombstoneTtl {
     private static final Logger log = Logs.of(TombstoneTtl.class);

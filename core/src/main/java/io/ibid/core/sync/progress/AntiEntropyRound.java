@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an anti-entropy round with one sender has come, over any number of sessions. A round first tries to compare each query at once. After
- * an interruption it goes on in {@link Slice}s, whose size adapts to the sessions. Not stored. Loop only.
+ * How far an anti-entropy round with one sender has come, over any number of sessions. A round first tries to compare
+ * each query at once. After an interruption it goes on in {@link Slice}s, whose size adapts to the sessions. Not
+ * stored. Loop only.
  */
 public final class AntiEntropyRound {
     private static final int WHOLE = Integer.MAX_VALUE;
@@ -19,7 +20,9 @@ public final class AntiEntropyRound {
     private static final int SLICE_DOCUMENTS_MIN = 16;
     private static final int SLICE_DOCUMENTS_MAX = 16_384;
 
-    /** One pass over a query: where it continues, how many differences it has found, and how many the pass before it. */
+    /**
+     * One pass over a query: where it continues, how many differences it has found, and how many the pass before it.
+     */
     private record Pass(SortKey next, long found, long foundBefore) {
         static final Pass FIRST = new Pass(SortKey.START, 0, Long.MAX_VALUE);
     }
@@ -73,8 +76,8 @@ public final class AntiEntropyRound {
     }
 
     /**
-     * Ends a comparison whose request has reached the sender. Each session orders the documents of one transaction differently, so a pass in
-     * several slices may miss some. Passes repeat while they find ever fewer differences.
+     * Ends a comparison whose request has reached the sender. Each session orders the documents of one transaction
+     * differently, so a pass in several slices may miss some. Passes repeat while they find ever fewer differences.
      */
     public void finish(QueryKey query, @Nullable Slice slice, long differences) {
         isComparing = false;

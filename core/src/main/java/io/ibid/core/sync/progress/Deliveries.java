@@ -47,8 +47,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained documents. A change
- * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/reference/delivery.md.
+ * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained
+ * documents. A change is delivered when a server has it or, where it goes to no server, any remote peer. See
+ * docs/reference/delivery.md.
  *
  * <p>Loop only, except the methods of {@link DeliveryStatus} and those marked "any thread".
  */
@@ -69,8 +70,8 @@ public final class Deliveries implements DeliveryStatus {
     private volatile boolean areScopesSet;
 
     /**
-     * The scopes that withhold a collection from servers, now or at a server's last acknowledgement. They are stored, because after a
-     * restart that acknowledgement proves nothing about these collections. Null if none were stored.
+     * The scopes that withhold a collection from servers, now or at a server's last acknowledgement. They are stored,
+     * because after a restart that acknowledgement proves nothing about these collections. Null if none were stored.
      */
     private volatile @Nullable SyncScopes savedScopes;
 
@@ -87,7 +88,8 @@ public final class Deliveries implements DeliveryStatus {
     private volatile boolean expectsServer;
 
     /**
-     * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them through.
+     * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them
+     * through.
      *
      * @param wanted callable by any thread
      */
@@ -146,7 +148,10 @@ public final class Deliveries implements DeliveryStatus {
         expectsRemotePeer = true;
     }
 
-    /** Any thread. This store is a regional server's. Its devices count their changes as delivered, so it must pass those on too. */
+    /**
+     * Any thread. This store is a regional server's. Its devices count their changes as delivered, so it must pass
+     * those on too.
+     */
     public void expectUpstream() {
         expectsUpstream = true;
         expectServer();
@@ -257,7 +262,10 @@ public final class Deliveries implements DeliveryStatus {
         return !isExpected(collection) || known.of(collection) == SyncScope.LOCAL_PEER_ONLY;
     }
 
-    /** Must precede the peer's expiry, which drops its refusals: the acknowledgement alone would pass the refused changes. */
+    /**
+     * Must precede the peer's expiry, which drops its refusals: the acknowledgement alone would pass the refused
+     * changes.
+     */
     public void dropReceipt(PeerKey peer) {
         receipts.remove(peer);
     }

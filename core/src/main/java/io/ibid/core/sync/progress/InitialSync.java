@@ -4,7 +4,8 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 
 /**
- * The settings that decide whether a backfill becomes visible as a whole at its CUT (strict) or in batches as it arrives (progressive).
+ * The settings that decide whether a backfill becomes visible as a whole at its CUT (strict) or in batches as it
+ * arrives (progressive).
  *
  * @param strictBytesMax up to this size {@link Mode#AUTO} is strict
  */

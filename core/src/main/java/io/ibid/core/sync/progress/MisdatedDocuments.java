@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Repairs documents that remote peers have refused for their timestamps. Once the local clock agrees that such a document lies in the
- * future, and no remote peer can have its changes, the document is redated, which sends it again. See docs/internals/crdt.md, "Time". Loop only.
+ * Repairs documents that remote peers have refused for their timestamps. Once the local clock agrees that such a
+ * document lies in the future, and no remote peer can have its changes, the document is redated, which sends it again.
+ * See docs/internals/crdt.md, "Time". Loop only.
  */
 public final class MisdatedDocuments {
     private static final Logger log = Logs.of(MisdatedDocuments.class);
@@ -95,8 +96,8 @@ public final class MisdatedDocuments {
     }
 
     /**
-     * Whether no remote peer can have the refused changes of a document: each peer has refused them too, has had a clock by which it must
-     * refuse them, or has been disconnected since before they were written.
+     * Whether no remote peer can have the refused changes of a document: each peer has refused them too, has had a
+     * clock by which it must refuse them, or has been disconnected since before they were written.
      */
     private boolean isUnshared(DocumentKey key, long hlc) {
         long unchangedUpTo = Long.MAX_VALUE;

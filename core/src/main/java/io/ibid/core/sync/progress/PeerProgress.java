@@ -14,9 +14,9 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far sync with one remote peer has come, in both directions: the commits of ours that it has, our resume token for its commits, and
- * the documents that are set aside. It outlives sessions. Two sessions share it while one of them is half-open, so a session keeps its own
- * working positions and reports the results here. Loop only.
+ * How far sync with one remote peer has come, in both directions: the commits of ours that it has, our resume token for
+ * its commits, and the documents that are set aside. It outlives sessions. Two sessions share it while one of them is
+ * half-open, so a session keeps its own working positions and reports the results here. Loop only.
  */
 public final class PeerProgress {
     private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
@@ -38,14 +38,18 @@ public final class PeerProgress {
 
     // ---- outgoing
 
-    /** Our greatest commit that the peer has acknowledged. Documents at or below it may still be set aside. It only grows for one store. */
+    /**
+     * Our greatest commit that the peer has acknowledged. Documents at or below it may still be set aside. It only
+     * grows for one store.
+     */
     private long acknowledged;
 
     /** Whether the last RESUME had no token, although the peer had acknowledged commits. */
     private boolean hasResumedWithoutToken;
 
     /**
-     * The commit up to which the peer has all that it may have under the current filter, except set-aside documents. It is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
+     * The commit up to which the peer has all that it may have under the current filter, except set-aside documents. It
+     * is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
      */
     private long delivered;
 
@@ -69,7 +73,10 @@ public final class PeerProgress {
     /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
     private int interruptedReconciliations;
 
-    /** Whether a message of the peer has exceeded one of our limits. Later sessions then announce our memory for an entry. Not stored. */
+    /**
+     * Whether a message of the peer has exceeded one of our limits. Later sessions then announce our memory for an
+     * entry. Not stored.
+     */
     private boolean hasExceededLimit;
 
     /** Null unless a round is due or unfinished. */
@@ -192,8 +199,8 @@ public final class PeerProgress {
     }
 
     /**
-     * Returns whether the peer has been absent since the cutoff. Our clock may have been wrong at the last session, so the peer's clock gets
-     * a say, and a last session in the future counts from now.
+     * Returns whether the peer has been absent since the cutoff. Our clock may have been wrong at the last session, so
+     * the peer's clock gets a say, and a last session in the future counts from now.
      */
     boolean checkExpired(long cutoffMs, long nowMs) {
         if (lastSeenMs > nowMs) {
@@ -207,7 +214,8 @@ public final class PeerProgress {
     // ---- outgoing
 
     /**
-     * The peer has our changes up to the commit. Ignored from a half-open session with a store that a restore has replaced.
+     * The peer has our changes up to the commit. Ignored from a half-open session with a store that a restore has
+     * replaced.
      *
      * @param isDelivered whether it has all that it may have now, and not only what an earlier filter let through
      */
@@ -226,8 +234,9 @@ public final class PeerProgress {
     }
 
     /**
-     * Notes the commit of a RESUME, and returns whether it is behind what the remote peer has acknowledged. Of several in a row without a
-     * token only the first counts: a peer with many evictions keeps dropping its token, and would get the same copies in every session.
+     * Notes the commit of a RESUME, and returns whether it is behind what the remote peer has acknowledged. Of several
+     * in a row without a token only the first counts: a peer with many evictions keeps dropping its token, and would
+     * get the same copies in every session.
      */
     public boolean mayHaveRolledBack(long resumedCommit) {
         boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;
@@ -240,17 +249,25 @@ public final class PeerProgress {
         return acknowledged;
     }
 
-    /** The commit that users see as synced: the peer has all our changes up to it that it subscribes to and may have. */
+    /**
+     * The commit that users see as synced: the peer has all our changes up to it that it subscribes to and may have.
+     */
     public long syncedUpTo() {
         return Math.min(acknowledged, setAside.outgoing().leastMark());
     }
 
-    /** The commit up to which the peer has confirmed to this process every document that is not listed as set aside; 0 for none. */
+    /**
+     * The commit up to which the peer has confirmed to this process every document that is not listed as set aside; 0
+     * for none.
+     */
     long deliveredUpTo() {
         return Math.min(delivered, setAside.outgoing().unlistedMark());
     }
 
-    /** Where the next session's lanes would start: unacknowledged changes are sent again. Empty if the peer's subscriptions are unknown. */
+    /**
+     * Where the next session's lanes would start: unacknowledged changes are sent again. Empty if the peer's
+     * subscriptions are unknown.
+     */
     public List<LanePosition> resumePositions() {
         if (lastLanes.isEmpty() && isServer) {
             return List.of(new LanePosition(null, acknowledged)); // a server subscribes to everything
@@ -365,7 +382,10 @@ public final class PeerProgress {
         return lastError.isEmpty() ? setAside.outgoing().describeFirst() : lastError;
     }
 
-    /** For example {@code server KEY store=ID acked=43 delivered=43 token=17 set-aside=1/0}; the last counts outgoing and incoming documents. */
+    /**
+     * For example {@code server KEY store=ID acked=43 delivered=43 token=17 set-aside=1/0}; the last counts outgoing
+     * and incoming documents.
+     */
     @Override
     public String toString() {
         ResumeToken token = registry.tokens().of(storeId);

@@ -49,7 +49,10 @@ public final class PeerRegistry {
     private final CoalescingTimer promptSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
 
-    /** The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every level. */
+    /**
+     * The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every
+     * level.
+     */
     private final Map<PeerKey, PeerProgress> byHash = new LinkedHashMap<>();
 
     /** How many known peers have each store. More than one only if a folder was copied. */
@@ -61,7 +64,9 @@ public final class PeerRegistry {
     private final SetAsideIndex setAside = new SetAsideIndex();
     private final Traffic traffic = new Traffic();
 
-    /** Whether a server has expired. Never reset, because tombstones could then be purged that no server has received. */
+    /**
+     * Whether a server has expired. Never reset, because tombstones could then be purged that no server has received.
+     */
     private boolean hadServer;
 
     private boolean isSaveScheduled;
@@ -236,7 +241,8 @@ public final class PeerRegistry {
     // ---- expiry
 
     /**
-     * Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two reconcile.
+     * Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two
+     * reconcile.
      *
      * @param beforeRemoval gets each such peer
      */
@@ -307,8 +313,8 @@ public final class PeerRegistry {
     // ---- saving
 
     /**
-     * For a process that usually ends without closing its database, such as a web page. After a restart, the changes since the last stored
-     * acknowledgement count as undelivered until the next session.
+     * For a process that usually ends without closing its database, such as a web page. After a restart, the changes
+     * since the last stored acknowledgement count as undelivered until the next session.
      */
     public void saveAcknowledgementsPromptly() {
         savesAcknowledgementsPromptly = true;

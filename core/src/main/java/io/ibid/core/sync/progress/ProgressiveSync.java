@@ -13,9 +13,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progressive initial sync of a database: the one backfill whose documents are visible before its CUT. Until that CUT the database may
- * show changes without those that they depend on. So it withholds its units from remote peers that subscribe to the same collections,
- * except from the backfill's sender. They stop waiting if that sender stays away. Loop only.
+ * The progressive initial sync of a database: the one backfill whose documents are visible before its CUT. Until that
+ * CUT the database may show changes without those that they depend on. So it withholds its units from remote peers that
+ * subscribe to the same collections, except from the backfill's sender. They stop waiting if that sender stays away.
+ * Loop only.
  */
 public final class ProgressiveSync {
 

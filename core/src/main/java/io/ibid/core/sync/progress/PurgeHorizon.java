@@ -9,8 +9,8 @@ import io.ibid.core.threshold.Ablation;
 import java.util.List;
 
 /**
- * Decides which tombstones may be purged without a remote peer missing the deletion. A store with a server keeps a tombstone until a server
- * has it, and every store keeps it until its open sessions have delivered it. Any thread.
+ * Decides which tombstones may be purged without a remote peer missing the deletion. A store with a server keeps a
+ * tombstone until a server has it, and every store keeps it until its open sessions have delivered it. Any thread.
  *
  * @param delivered the commit up to which all sessions had delivered everything when this was created
  * @param serverHas the commit up to which a server had everything then, or {@link #NO_SERVER}

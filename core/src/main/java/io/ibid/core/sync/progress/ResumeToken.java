@@ -20,15 +20,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A receiver's position in a sender's history: the receiver has all that the complete queries selected at the sender's commit. The token
- * is stored in the same batch as that data, so it is never ahead of it, and an older token stays valid. Immutable.
+ * A receiver's position in a sender's history: the receiver has all that the complete queries selected at the sender's
+ * commit. The token is stored in the same batch as that data, so it is never ahead of it, and an older token stays
+ * valid. Immutable.
  *
  * @param commit the sender's commit
  * @param chain the first bytes of the sender's commit chain at that commit
- * @param unreported the sender knows of the receiver's evictions before this position; the others must be reported again
+ * @param unreported the sender knows of the receiver's evictions before this position; the others must be reported
+ *     again
  * @param complete the queries that the token covers
  * @param tags the tags of the sender's filter, by collection
- * @param parked cancelled queries that were complete, with the positions from which they resume if they are subscribed again
+ * @param parked cancelled queries that were complete, with the positions from which they resume if they are subscribed
+ *     again
  * @param comparedMs the wall time of the last anti-entropy round with the sender; 0 if unknown
  * @param partial the backfill of a progressive initial sync; null for none
  */
@@ -201,7 +204,10 @@ public record ResumeToken(
         throw new MalformedException("query arguments that are not an object");
     }
 
-    /** Returns the token after a unit. The given queries are complete at the new commit, and those that no longer are become parked. */
+    /**
+     * Returns the token after a unit. The given queries are complete at the new commit, and those that no longer are
+     * become parked.
+     */
     public ResumeToken advanced(
             long newCommit,
             int newChain,
@@ -283,7 +289,10 @@ public record ResumeToken(
         return new ResumeToken(commit, chain, unreported, new TreeSet<>(), tags, parked, comparedMs, partial);
     }
 
-    /** Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted documents. */
+    /**
+     * Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted
+     * documents.
+     */
     public ResumeToken withoutParked() {
         Partial restarted = partial == null ? null : new Partial(partial.queries(), null, partial.tags());
         return new ResumeToken(commit, chain, unreported, complete, tags, new TreeMap<>(), comparedMs, restarted);
@@ -299,7 +308,10 @@ public record ResumeToken(
         return new ResumeToken(commit, chain, unreported, complete, tags, parked, comparedMs, backfill);
     }
 
-    /** A token for the store that replaces this one's sender. It has no position, and says only that these queries are partly visible. */
+    /**
+     * A token for the store that replaces this one's sender. It has no position, and says only that these queries are
+     * partly visible.
+     */
     public ResumeToken forSuccessor(SortedSet<QueryKey> partlyVisible) {
         Partial backfill = new Partial(partlyVisible, null, Message.NO_TAGS);
         return new ResumeToken(

@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest resume token for each remote store. The copy on disk may be older, because a unit that changes nothing is not written at once.
- * The cache is bounded: the least recently updated store falls back to its token on disk. Loop only.
+ * The newest resume token for each remote store. The copy on disk may be older, because a unit that changes nothing is
+ * not written at once. The cache is bounded: the least recently updated store falls back to its token on disk. Loop
+ * only.
  */
 public final class TokenCache {
     private final Map<StoreId, ResumeToken> byStore = new LinkedHashMap<>();

@@ -2,7 +2,10 @@ package io.ibid.core.sync.progress;
 
 import io.ibid.core.env.Link;
 
-/** Counts what all sessions have exchanged since the database was opened. The counts outlive sessions and expired peers. Loop only. */
+/**
+ * Counts what all sessions have exchanged since the database was opened. The counts outlive sessions and expired peers.
+ * Loop only.
+ */
 public final class Traffic {
     private long sentDocuments;
     private long receivedDocuments;

@@ -25,8 +25,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which documents this database accepts besides those that it holds: the ones that its subscriptions select, and on a server all.
- * So no remote peer can push what was not requested. Built on the loop, and read under the write lock.
+ * Decides which documents this database accepts besides those that it holds: the ones that its subscriptions select,
+ * and on a server all. So no remote peer can push what was not requested. Built on the loop, and read under the write
+ * lock.
  */
 final class AcceptancePolicy implements Reception {
     private final Access access;
@@ -114,7 +115,10 @@ final class AcceptancePolicy implements Reception {
         return resurrects;
     }
 
-    /** A peer that uses logins may relay what a restricted peer wrote. Any other that reads everything cannot be asked to vouch. */
+    /**
+     * A peer that uses logins may relay what a restricted peer wrote. Any other that reads everything cannot be asked
+     * to vouch.
+     */
     @Override
     public boolean trustsReferences() {
         return !remote.usesLogins() && remote.grant().permissions().readsEverything();

@@ -11,8 +11,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Reconciles all complete queries with the sender once a day. Equal sets cost twenty bytes a query. So no difference lasts longer than a
- * day, whether it came from a bug, a damaged disk, or a change that passed a relay that did not subscribe to it. Loop only.
+ * Reconciles all complete queries with the sender once a day. Equal sets cost twenty bytes a query. So no difference
+ * lasts longer than a day, whether it came from a bug, a damaged disk, or a change that passed a relay that did not
+ * subscribe to it. Loop only.
  */
 final class AntiEntropy {
     /** The jitter is this fraction of the interval, so that peers that started together do not reconcile together. */
@@ -45,7 +46,10 @@ final class AntiEntropy {
         this.reconciliation = reconciliation;
     }
 
-    /** Schedules the next round. There is none under an ablation, since it would repair the damage that the simulator must find. */
+    /**
+     * Schedules the next round. There is none under an ablation, since it would repair the damage that the simulator
+     * must find.
+     */
     void schedule() {
         if (Ablation.current() != Ablation.NONE) {
             return;
@@ -73,8 +77,8 @@ final class AntiEntropy {
     }
 
     /**
-     * Starts a round if one is due. After a round it catches up on collections to which the app subscribes later in the session. An app that
-     * starts every day would otherwise never reconcile those.
+     * Starts a round if one is due. After a round it catches up on collections to which the app subscribes later in the
+     * session. An app that starts every day would otherwise never reconcile those.
      *
      * @param complete gives the ids of the complete queries
      */
@@ -117,7 +121,10 @@ final class AntiEntropy {
         }
     }
 
-    /** A sender compares a query at most once an hour in one session. So an unfinished round continues then, or in the next session. */
+    /**
+     * A sender compares a query at most once an hour in one session. So an unfinished round continues then, or in the
+     * next session.
+     */
     private void endOrPause(List<Long> complete, Runnable onEnded) {
         if (complete.stream().anyMatch(id -> context.antiEntropy().hasStarted(keyOf(id)) && hasWorkLeft(id))) {
             dueMs = context.monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + DELAY_MS_MIN;

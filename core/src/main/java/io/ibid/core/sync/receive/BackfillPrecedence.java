@@ -9,11 +9,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Holds back a large backfill over Bluetooth while another sender delivers the same query. The links of a radio share its airtime, so three
- * copies take three times as long as one. Afterwards, a reconciliation finds what only the waiting sender has. Loop only.
+ * Holds back a large backfill over Bluetooth while another sender delivers the same query. The links of a radio share
+ * its airtime, so three copies take three times as long as one. Afterwards, a reconciliation finds what only the
+ * waiting sender has. Loop only.
  */
 final class BackfillPrecedence {
-    /** A backfill waits no longer than it would take at this speed, so that a trickling sender cannot hold it for ever. */
+    /**
+     * A backfill waits no longer than it would take at this speed, so that a trickling sender cannot hold it for ever.
+     */
     private static final long SLOWEST_BYTES_PER_MS = 4;
 
     /** The sessions of one database that have begun a backfill, and not yet applied it. */

@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The data of a {@link Segment}: consecutive {@link StagedBlock}s, the first ones in memory and the rest spilled to the scratch storage.
- * Those of an earlier process are in the store. Several segments may share them. The loop adds blocks; once it has stopped, other threads may read.
+ * The data of a {@link Segment}: consecutive {@link StagedBlock}s, the first ones in memory and the rest spilled to the
+ * scratch storage. Those of an earlier process are in the store. Several segments may share them. The loop adds blocks;
+ * once it has stopped, other threads may read.
  */
 final class Blocks {
     private static final byte TABLE = 'G';
@@ -71,7 +72,10 @@ final class Blocks {
         return inMemory.size() + spilledCount + restoredCount;
     }
 
-    /** @param spill gives the batch that the caller writes to the scratch storage, should the session's memory be used up */
+    /**
+     * @param spill gives the batch that the caller writes to the scratch storage, should the session's memory be used
+     *     up
+     */
     void add(byte[] block, Supplier<Batch> spill) {
         bytes += block.length;
         storage.quota().add(block.length);

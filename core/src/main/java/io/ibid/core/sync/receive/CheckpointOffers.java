@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  * Offers interrupted lanes to their sender. This is what happens when a link breaks during a transfer:
  *
  * <ol>
- *   <li>{@link Receiver#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay staged and invisible,
- *       and {@link InterruptedTransfers} keeps it for a day. Its checkpoint does not survive a restart, except that of a progressive
- *       backfill, which is in the resume token.
+ *   <li>{@link Receiver#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay
+ *       staged and invisible, and {@link InterruptedTransfers} keeps it for a day. Its checkpoint does not survive a
+ *       restart, except that of a progressive backfill, which is in the resume token.
  *   <li>The next session {@linkplain #select selects} the lanes that can resume, and names their checkpoints in RESUME.
- *   <li>The sender's RESUME_OK {@linkplain #takeAccepted accepts} an offer, and the lane {@linkplain ReceiveLane#resume takes over} the
- *       staged changes. Or the sender starts the lane again.
+ *   <li>The sender's RESUME_OK {@linkplain #takeAccepted accepts} an offer, and the lane
+ *       {@linkplain ReceiveLane#resume takes over} the staged changes. Or the sender starts the lane again.
  * </ol>
  *
- * <p>A checkpoint covers only whole entries that the sender's scan has picked. {@link ReusableSegments} covers the rest. Loop only.
+ * <p>A checkpoint covers only whole entries that the sender's scan has picked. {@link ReusableSegments} covers the
+ * rest. Loop only.
  */
 final class CheckpointOffers {
     private final SyncConfig config;
@@ -36,7 +37,10 @@ final class CheckpointOffers {
     /** The unanswered offers by their position in RESUME, from 1. */
     private final Map<Integer, Offer> offers = new TreeMap<>();
 
-    /** @param queryIds as they were offered, since the response names them even if they were cancelled; empty for the live lane */
+    /**
+     * @param queryIds as they were offered, since the response names them even if they were cancelled; empty for the
+     *     live lane
+     */
     private record Offer(InterruptedLane lane, List<Long> queryIds) {}
 
     CheckpointOffers(SyncConfig config, LocalSubscriptions queries) {
@@ -45,9 +49,11 @@ final class CheckpointOffers {
     }
 
     /**
-     * Selects the lanes to offer, and discards the others. Without a staged backfill, the token's progressive one is offered.
+     * Selects the lanes to offer, and discards the others. Without a staged backfill, the token's progressive one is
+     * offered.
      *
-     * @param hasEvicted whether documents were evicted since the token. That voids its checkpoint; a staged one was voided when it happened
+     * @param hasEvicted whether documents were evicted since the token. That voids its checkpoint; a staged one was
+     *     voided when it happened
      * @param mayResume whether a backfill of these queries may resume at all
      */
     void select(
@@ -110,7 +116,10 @@ final class CheckpointOffers {
                 .toList();
     }
 
-    /** Returns what the lane resumes, or null if it starts from the beginning. Discards all other offers for its queries. */
+    /**
+     * Returns what the lane resumes, or null if it starts from the beginning. Discards all other offers for its
+     * queries.
+     */
     @Nullable
     InterruptedLane takeAccepted(Message.ResumeOk ok) {
         Offer named = offers.get(ok.resumedBackfill());
@@ -137,7 +146,10 @@ final class CheckpointOffers {
         return accepted;
     }
 
-    /** The sender has answered RESUME before its first CUT. It never names an offer whose remaining queries the resume token covers. */
+    /**
+     * The sender has answered RESUME before its first CUT. It never names an offer whose remaining queries the resume
+     * token covers.
+     */
     void discardUnanswered() {
         offers.values().forEach(offer -> offer.lane.discard());
         offers.clear();

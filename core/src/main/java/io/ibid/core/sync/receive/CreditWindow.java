@@ -4,7 +4,10 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 
-/** The credit of one lane: the sender may be one window ahead of what is staged. All counts are totals over the session. Loop only. */
+/**
+ * The credit of one lane: the sender may be one window ahead of what is staged. All counts are totals over the session.
+ * Loop only.
+ */
 final class CreditWindow {
     private final long windowBytes;
 

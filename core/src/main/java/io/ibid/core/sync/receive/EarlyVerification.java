@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Verifies the signatures of relayed entries while they arrive, so that the decision finds them in the verifier's cache and does not hold the
- * write lock for them. It decides nothing. The sender gets no credit while entries wait here, which bounds their number. Loop only.
+ * Verifies the signatures of relayed entries while they arrive, so that the decision finds them in the verifier's cache
+ * and does not hold the write lock for them. It decides nothing. The sender gets no credit while entries wait here,
+ * which bounds their number. Loop only.
  */
 final class EarlyVerification {
     private final ReceiveContext context;

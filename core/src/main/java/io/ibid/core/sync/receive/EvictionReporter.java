@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Reports evicted documents in FORGET, so that the sender no longer assumes that we hold them. An eviction is unconfirmed until we apply a
- * unit whose CUT names its FORGET as read.
+ * Reports evicted documents in FORGET, so that the sender no longer assumes that we hold them. An eviction is
+ * unconfirmed until we apply a unit whose CUT names its FORGET as read.
  *
- * <p>The evictions from before the session are its <i>backlog</i>, which may be longer than any session. It is reported in pages, each after
- * the CUT that confirms the one before. So changes pass in both directions meanwhile, and the resume token records how far the report has
- * come. Loop only.
+ * <p>The evictions from before the session are its <i>backlog</i>, which may be longer than any session. It is reported
+ * in pages, each after the CUT that confirms the one before. So changes pass in both directions meanwhile, and the
+ * resume token records how far the report has come. Loop only.
  */
 final class EvictionReporter {
     private static final long UNSENT = Long.MAX_VALUE;
@@ -136,8 +136,8 @@ final class EvictionReporter {
     }
 
     /**
-     * Sends the next page if the last one is confirmed. The page also waits until no evicted version can be in flight to the remote peer,
-     * since the resume token could not record it.
+     * Sends the next page if the last one is confirmed. The page also waits until no evicted version can be in flight
+     * to the remote peer, since the resume token could not record it.
      */
     void continueReport(long arrivedUpTo) {
         if (!backlog.isEmpty()
@@ -155,7 +155,9 @@ final class EvictionReporter {
         pageForget = lastForget;
     }
 
-    /** Sends a page of documents whose evictions the resume token need not record, because each session reports them. */
+    /**
+     * Sends a page of documents whose evictions the resume token need not record, because each session reports them.
+     */
     void sendPage(List<DocumentKey> documents) {
         add(documents, context.head() + 1);
         flush();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Grants the sender credit as its changes are staged: always on the live lane, and on backfill lanes only while the {@link StagingQuota}
- * allows it. Ends a session whose live lane fills the quota without a CUT. Loop only.
+ * Grants the sender credit as its changes are staged: always on the live lane, and on backfill lanes only while the
+ * {@link StagingQuota} allows it. Ends a session whose live lane fills the quota without a CUT. Loop only.
  */
 final class FlowControl {
     private static final Logger log = Logs.of(FlowControl.class);

@@ -27,12 +27,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two units, one request at a
- * time. We respond to ASK with a filter of all that we hold, or, if the sender's candidates are fewer, ask for their LIST and respond with
- * the hits. Loop only.
+ * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two
+ * units, one request at a time. We respond to ASK with a filter of all that we hold, or, if the sender's candidates are
+ * fewer, ask for their LIST and respond with the hits. Loop only.
  */
 final class HeldResponder {
-    /** A list takes eight bytes for each candidate, and a filter a byte and a quarter for each document that we hold. */
+    /**
+     * A list takes eight bytes for each candidate, and a filter a byte and a quarter for each document that we hold.
+     */
     private static final int HELD_PER_CANDIDATE = 6;
 
     private enum Phase implements CheckedPhase<Phase> {
@@ -141,8 +143,9 @@ final class HeldResponder {
     }
 
     /**
-     * The documents that we hold of a collection: those that one of our queries selects in our own version, and those that are staged. A
-     * document that no query selects stays as it is, so the sender need not know of it. Scanned once, off the loop.
+     * The documents that we hold of a collection: those that one of our queries selects in our own version, and those
+     * that are staged. A document that no query selects stays as it is, so the sender need not know of it. Scanned
+     * once, off the loop.
      */
     private record HeldDocuments(
             String collection,
@@ -175,8 +178,8 @@ final class HeldResponder {
         }
 
         /**
-         * A filter of another size has other false positives, and the sender's runs would then differ from the staged ones. So the size of a
-         * resumed transfer's filter grows in steps of at most a quarter.
+         * A filter of another size has other false positives, and the sender's runs would then differ from the staged
+         * ones. So the size of a resumed transfer's filter grows in steps of at most a quarter.
          */
         private static int steadySize(int members) {
             int step = Math.max(1, Integer.highestOneBit(members) / 4);

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The receiver's half of setting documents aside during one session: lists what we have refused, reports it to the sender, and knows when a
- * retry can succeed.
+ * The receiver's half of setting documents aside during one session: lists what we have refused, reports it to the
+ * sender, and knows when a retry can succeed.
  *
- * <p>Reports are numbered, and the number is on disk no later than the resume token that passes the refused changes. So a sender that has
- * missed a report notices that in its next session. Loop only.
+ * <p>Reports are numbered, and the number is on disk no later than the resume token that passes the refused changes. So
+ * a sender that has missed a report notices that in its next session. Loop only.
  */
 final class IncomingSetAside {
     private static final Logger log = Logs.of(IncomingSetAside.class);
@@ -51,7 +51,10 @@ final class IncomingSetAside {
         return context.remote().reportsRefusals();
     }
 
-    /** Called before RESUME. A sender that understands reports names all that it has set aside, so our list starts empty. */
+    /**
+     * Called before RESUME. A sender that understands reports names all that it has set aside, so our list starts
+     * empty.
+     */
     void start() {
         if (remoteReports()) {
             setList(SetAsideList.EMPTY);
@@ -62,8 +65,8 @@ final class IncomingSetAside {
     }
 
     /**
-     * Returns whether this is the first session with reports after sessions without. The sender counts what we refused in those as
-     * delivered, and only a reconciliation brings it again. Called once in a session.
+     * Returns whether this is the first session with reports after sessions without. The sender counts what we refused
+     * in those as delivered, and only a reconciliation brings it again. Called once in a session.
      */
     boolean takeUnreported() {
         boolean wasUnreported = progress.setAside().wasUnreported();
@@ -85,7 +88,9 @@ final class IncomingSetAside {
         return total == null ? new Refusals() : total;
     }
 
-    /** A unit was applied without these changes. Called before its ACK, and also when the session has ended meanwhile. */
+    /**
+     * A unit was applied without these changes. Called before its ACK, and also when the session has ended meanwhile.
+     */
     void report(Refusals refusals, long report) {
         if (refusals.isEmpty()) {
             return;
@@ -165,7 +170,9 @@ final class IncomingSetAside {
         return due;
     }
 
-    /** Returns, once, whether documents were refused that neither side has listed. Only a reconciliation finds those. */
+    /**
+     * Returns, once, whether documents were refused that neither side has listed. Only a reconciliation finds those.
+     */
     boolean takeUnlisted() {
         boolean hadUnlisted = list().hasUnlisted() && !remoteReports();
         if (hadUnlisted) {

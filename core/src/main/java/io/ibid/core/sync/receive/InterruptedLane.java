@@ -34,8 +34,8 @@ record InterruptedLane(
     }
 
     /**
-     * Replaces this lane by one that names only the first needed documents, since a long RESUME may outlast every session. The dropped entries count
-     * again, so the next CUT finds the others.
+     * Replaces this lane by one that names only the first needed documents, since a long RESUME may outlast every
+     * session. The dropped entries count again, so the next CUT finds the others.
      */
     InterruptedLane withShortList() {
         ListBudget budget = new ListBudget(ListBudget.SHORT_BYTES);

@@ -62,7 +62,9 @@ final class InterruptedTransfers {
         }
     }
 
-    /** Discards what the peer has sent under other store ids. A crash may have lost the record that those were its own. */
+    /**
+     * Discards what the peer has sent under other store ids. A crash may have lost the record that those were its own.
+     */
     void discardFormerStores(RemotePeer remote) {
         bySender.entrySet().stream()
                 .filter(kept -> kept.getValue().transfer.peer().equals(remote.peerKey())

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses whether a sender pushes changes (eager) or only digests of them (lazy), so that in a mesh the changes travel along a tree that
- * repairs itself.
+ * Chooses whether a sender pushes changes (eager) or only digests of them (lazy), so that in a mesh the changes travel
+ * along a tree that repairs itself.
  *
- * <p>A session turns lazy when a unit brought nothing new and another session is eager. If a digest then names a change that we lack, the
- * unit waits for another peer to bring it, and after a timeout we request it with NEED. The timeout grows when the other peers were only
- * late. When they miss changes twice in a row, the session turns eager again. Loop only.
+ * <p>A session turns lazy when a unit brought nothing new and another session is eager. If a digest then names a change
+ * that we lack, the unit waits for another peer to bring it, and after a timeout we request it with NEED. The timeout
+ * grows when the other peers were only late. When they miss changes twice in a row, the session turns eager again. Loop
+ * only.
  */
 final class LazyPush {
     /** The shortest timeout. Jitter makes each wait up to three times as long. */
@@ -88,7 +89,9 @@ final class LazyPush {
         }
     }
 
-    /** The unit builds on changes that we lack. Returns whether it waits for other peers; if not, the caller sends NEED. */
+    /**
+     * The unit builds on changes that we lack. Returns whether it waits for other peers; if not, the caller sends NEED.
+     */
     boolean tryWait() {
         if (mode == Mode.LAZY && wait != Wait.OVER) {
             if (wait == Wait.NONE) {

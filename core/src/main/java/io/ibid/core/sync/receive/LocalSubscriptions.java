@@ -45,7 +45,9 @@ final class LocalSubscriptions {
         }
     }
 
-    /** @param wantsEverything whether this peer is the remote peer's server, and so subscribes to all user collections */
+    /**
+     * @param wantsEverything whether this peer is the remote peer's server, and so subscribes to all user collections
+     */
     LocalSubscriptions(SyncConfig config, boolean wantsEverything) {
         this.config = config;
         this.wantsEverything = wantsEverything;
@@ -67,8 +69,9 @@ final class LocalSubscriptions {
     }
 
     /**
-     * Returns the messages that bring the sender from the previous set of queries to this one, with the token's position for each new query.
-     * Each message is one revision and fits into a frame. There is none when nothing has changed, except at the start of a session.
+     * Returns the messages that bring the sender from the previous set of queries to this one, with the token's
+     * position for each new query. Each message is one revision and fits into a frame. There is none when nothing has
+     * changed, except at the start of a session.
      */
     List<Message.Subs> update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
         SortedMap<QueryKey, @Nullable SubscriptionQuery> missing = new TreeMap<>();
@@ -136,7 +139,10 @@ final class LocalSubscriptions {
                 .toList();
     }
 
-    /** The queries that a revision held and that are still wanted. Changes for cancelled queries are not accepted, so no CUT advances those. */
+    /**
+     * The queries that a revision held and that are still wanted. Changes for cancelled queries are not accepted, so no
+     * CUT advances those.
+     */
     SortedSet<QueryKey> wantedAt(long someRevision, SortedSet<Long> exceptIds) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         for (Subscription subscription : subscriptions) {

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Progressive initial sync: commits a large backfill in batches as it arrives, so that its documents are visible before its CUT. Only the
- * CUT restores causal order and completes the queries. Three rules keep the batches from weakening a query that is complete:
+ * Progressive initial sync: commits a large backfill in batches as it arrives, so that its documents are visible before
+ * its CUT. Only the CUT restores causal order and completes the queries. Three rules keep the batches from weakening a
+ * query that is complete:
  *
  * <ul>
  *   <li>The sender is a server. Servers never sync progressively themselves.
@@ -22,7 +23,8 @@ import java.util.SortedSet;
  *   <li>No batch is ahead of the live lane.
  * </ul>
  *
- * <p>The backfill's {@link ReceiveLane} has its phase in this session, and {@link ProgressiveSync} the phase of the database. Loop only.
+ * <p>The backfill's {@link ReceiveLane} has its phase in this session, and {@link ProgressiveSync} the phase of the
+ * database. Loop only.
  */
 final class ProgressiveApplier {
     private static final int BATCHES_PER_CREDIT_WINDOW = 4;
@@ -85,7 +87,10 @@ final class ProgressiveApplier {
         }
     }
 
-    /** The first batches are small, so that documents show early. Later ones grow, because each becomes a file that must be merged. */
+    /**
+     * The first batches are small, so that documents show early. Later ones grow, because each becomes a file that must
+     * be merged.
+     */
     private long batchBytesMin() {
         SyncConfig config = context.config();
         long stagedBytesMax = Math.min(config.stagedBytesInMemoryMax(), config.stagingBytesMax() / 2);
@@ -101,7 +106,10 @@ final class ProgressiveApplier {
                 : token.commit();
     }
 
-    /** False if another sender has completed a query that this session has not, or an earlier session has or may be about to. */
+    /**
+     * False if another sender has completed a query that this session has not, or an earlier session has or may be
+     * about to.
+     */
     private boolean weakensNoCompleteQuery() {
         SortedSet<QueryKey> incomplete = queries.keys(context.wanted());
         incomplete.removeIf(tokens::isComplete);
@@ -145,7 +153,10 @@ final class ProgressiveApplier {
         });
     }
 
-    /** After a unit and at the start of the session: ends the progressive sync once all its queries are complete or cancelled. */
+    /**
+     * After a unit and at the start of the session: ends the progressive sync once all its queries are complete or
+     * cancelled.
+     */
     void onTokenChanged() {
         ProgressiveSync sync = context.registry().progressiveSync();
         SortedSet<QueryKey> unfinished = sync.queriesFrom(context.sender());

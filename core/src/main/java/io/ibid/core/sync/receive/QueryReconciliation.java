@@ -51,9 +51,14 @@ final class QueryReconciliation {
     enum Purpose {
         /** We have no position for the query at this sender. */
         FIRST_SYNC,
-        /** Likewise, and the sender may have purged deletions that we have missed, so we make a {@link SurplusOffer}. */
+        /**
+         * Likewise, and the sender may have purged deletions that we have missed, so we make a {@link SurplusOffer}.
+         */
         RESYNC,
-        /** The query is complete and live. Another surplus offer would only repeat the documents that the sender has declined. */
+        /**
+         * The query is complete and live. Another surplus offer would only repeat the documents that the sender has
+         * declined.
+         */
         ANTI_ENTROPY
     }
 
@@ -233,11 +238,12 @@ final class QueryReconciliation {
     }
 
     /**
-     * Requests the documents that we lack, and those that a filtered query selects only in our version: the sender may have a later version
-     * that has left the query.
+     * Requests the documents that we lack, and those that a filtered query selects only in our version: the sender may
+     * have a later version that has left the query.
      *
-     * <p>When the differences are too many to name, or not all known, a new query is sent whole, and the sender then asks what we hold. A
-     * sender cannot do that for a complete query, so anti-entropy repairs as many documents as it may name, and more on the next day.
+     * <p>When the differences are too many to name, or not all known, a new query is sent whole, and the sender then
+     * asks what we hold. A sender cannot do that for a complete query, so anti-entropy repairs as many documents as it
+     * may name, and more on the next day.
      */
     private void conclude(Reconciliation state, boolean knowsAllDifferences) {
         SortedSet<Long> surplus = new TreeSet<>(state.surplus());
@@ -263,7 +269,10 @@ final class QueryReconciliation {
         });
     }
 
-    /** Picks as many hashes as WANT may name. The departed ones start at random, since those that the sender simply lacks recur every day. */
+    /**
+     * Picks as many hashes as WANT may name. The departed ones start at random, since those that the sender simply
+     * lacks recur every day.
+     */
     private SortedMap<Long, VersionVector> pickWanted(SortedSet<Long> missing, SortedSet<Long> departed) {
         long max = SyncThreshold.RECONCILIATION_WANTED.value();
         long start = missing.size() + departed.size() > max
@@ -335,7 +344,10 @@ final class QueryReconciliation {
         send(new ReconStep.Want(part, true));
     }
 
-    /** Gives up with a step that requests all that the query selects. Then any selected document may be one that the sender has purged. */
+    /**
+     * Gives up with a step that requests all that the query selects. Then any selected document may be one that the
+     * sender has purged.
+     */
     private void requestAll(ReconStep step) {
         phase = phase.transitionTo(new Phase.Concluding(), this);
         offerSurplus(selection::selects, () -> {

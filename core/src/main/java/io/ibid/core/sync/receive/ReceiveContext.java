@@ -58,7 +58,10 @@ record ReceiveContext(
         host.reportError(remote, error);
     }
 
-    /** Warns that the remote peer was rolled back, and has since written under the actor of the history that it has lost. */
+    /**
+     * Warns that the remote peer was rolled back, and has since written under the actor of the history that it has
+     * lost.
+     */
     void reportUnrepairedRollback() {
         String detail = "Remote peer " + remote.peerKey()
                 + " was rolled back or copied, and runs a release before 0.4.0. Documents that it"
@@ -109,8 +112,8 @@ record ReceiveContext(
     }
 
     /**
-     * Queues a write of so many staged bytes. A write that takes the lock by itself waits for a turn of the loop, and with many sessions those
-     * turns are long. So their short writes share the lock.
+     * Queues a write of so many staged bytes. A write that takes the lock by itself waits for a turn of the loop, and
+     * with many sessions those turns are long. So their short writes share the lock.
      */
     void submit(Decision decision, long bytes, Consumer<Decided> done) {
         if (session.isCrowded() && !SyncThreshold.SHARED_UNIT_BYTES.isExceededBy(bytes)) {
@@ -140,16 +143,20 @@ record ReceiveContext(
     }
 
     /**
-     * Continues once everything that the sender has ever sent is published or staged in this session. Only then may we tell the sender what
-     * we hold: it sends a document that has left a query only to peers that hold it. The barrier covers a unit that is being committed, which
-     * is neither staged nor visible, and a unit in flight on a link that the sender has given up.
+     * Continues once everything that the sender has ever sent is published or staged in this session. Only then may we
+     * tell the sender what we hold: it sends a document that has left a query only to peers that hold it. The barrier
+     * covers a unit that is being committed, which is neither staged nor visible, and a unit in flight on a link that
+     * the sender has given up.
      */
     void barrier(Runnable then) {
         registry.endOtherSessions(sender(), session);
         afterPendingWrites(then);
     }
 
-    /** Runs the scan off the loop, closes the snapshot and continues in an event of the session. A failed scan ends the session. */
+    /**
+     * Runs the scan off the loop, closes the snapshot and continues in an event of the session. A failed scan ends the
+     * session.
+     */
     <T> void scan(Published snapshot, Supplier<T> work, Consumer<T> then) {
         offload(work, task -> {
             snapshot.close();
@@ -157,7 +164,10 @@ record ReceiveContext(
         });
     }
 
-    /** Runs the work off the loop. {@code done} is called on the loop, even if the work has failed or the session has ended. */
+    /**
+     * Runs the work off the loop. {@code done} is called on the loop, even if the work has failed or the session has
+     * ended.
+     */
     <T> void offload(Supplier<T> work, Consumer<Task<T>> done) {
         Task<T> task = new Task<>();
         host.env().offload().run(() -> task.result = work.get(), failure -> {

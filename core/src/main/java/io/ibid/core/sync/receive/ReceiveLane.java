@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lane of a session: the queries that its next CUT completes, the changes staged so far, and the sender's last checkpoint. A backfill
- * lane ends with its CUT or with the session. The live lane stays in {@link Phase#STAGING}. Loop only.
+ * One lane of a session: the queries that its next CUT completes, the changes staged so far, and the sender's last
+ * checkpoint. A backfill lane ends with its CUT or with the session. The live lane stays in {@link Phase#STAGING}. Loop
+ * only.
  */
 final class ReceiveLane {
 
@@ -47,7 +48,10 @@ final class ReceiveLane {
     /** From which checkpoints another session could resume the backfill. It only ever moves down this list. */
     private enum Resumable {
         FROM_ANY_CHECKPOINT,
-        /** The sender has gone back. The checkpoints of earlier segments may hold for fewer queries, or for another filter. */
+        /**
+         * The sender has gone back. The checkpoints of earlier segments may hold for fewer queries, or for another
+         * filter.
+         */
         FROM_LAST_CHECKPOINT,
         NEVER
     }
@@ -204,8 +208,9 @@ final class ReceiveLane {
     }
 
     /**
-     * Of the live lane, at the end of the session: returns what it has brought since the token, or null if no checkpoint covers any of that.
-     * Entries that a NEED has dropped count again, so the next CUT finds out which of them still lack their base.
+     * Of the live lane, at the end of the session: returns what it has brought since the token, or null if no
+     * checkpoint covers any of that. Entries that a NEED has dropped count again, so the next CUT finds out which of
+     * them still lack their base.
      *
      * @param closed its segments that a CUT has closed
      */

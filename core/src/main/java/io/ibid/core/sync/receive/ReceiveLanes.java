@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns all changes of one session that are not applied yet: those on the open lanes, and the unit that a CUT has closed. Loop only.
+ * Owns all changes of one session that are not applied yet: those on the open lanes, and the unit that a CUT has
+ * closed. Loop only.
  */
 final class ReceiveLanes {
     static final int LIVE = 0;
@@ -29,7 +30,10 @@ final class ReceiveLanes {
     /** Credit counts over the whole session, so it outlasts the backfills that use a lane number. */
     private final ByLane<CreditWindow> credits = new ByLane<>();
 
-    /** The segments that CUTs have closed, in the order in which they are applied. After a NEED, the next CUT adds to them. */
+    /**
+     * The segments that CUTs have closed, in the order in which they are applied. After a NEED, the next CUT adds to
+     * them.
+     */
     private List<Segment> unit = List.of();
 
     /** The backfills in the unit, in the form in which another session could resume them. */
@@ -112,7 +116,10 @@ final class ReceiveLanes {
 
     // ---- the unit
 
-    /** Moves the changes of the CUT's lanes into the unit. The backfill goes first, since the live lane may have later versions. */
+    /**
+     * Moves the changes of the CUT's lanes into the unit. The backfill goes first, since the live lane may have later
+     * versions.
+     */
     void closeUnit(Message.Cut cut, SortedMap<String, Long> tags) {
         unit = new ArrayList<>(unit);
         if (cut.backfillLane() != LIVE) {
@@ -134,7 +141,10 @@ final class ReceiveLanes {
         return Segment.areFlushed(unit);
     }
 
-    /** Takes back a progressive batch that could not be committed. It goes into the unit if the CUT of its lane has arrived meanwhile. */
+    /**
+     * Takes back a progressive batch that could not be committed. It goes into the unit if the CUT of its lane has
+     * arrived meanwhile.
+     */
     void restage(ReceiveLane lane, List<Segment> batch) {
         if (backfills().contains(lane)) {
             lane.restage(batch);
@@ -170,7 +180,10 @@ final class ReceiveLanes {
                 unitBackfills.stream().map(InterruptedLane::withoutQueries).toList();
     }
 
-    /** Returns the live lane in the form in which another session can resume it, or null if its checkpoint does not speak for the token's queries. */
+    /**
+     * Returns the live lane in the form in which another session can resume it, or null if its checkpoint does not
+     * speak for the token's queries.
+     */
     @Nullable
     InterruptedLane interruptLive(ResumeToken token) {
         ReceiveLane live = open.find(LIVE);
@@ -189,7 +202,8 @@ final class ReceiveLanes {
     }
 
     /**
-     * Takes out the backfills that another session can resume: those on open lanes, and those in a unit that is not committed.
+     * Takes out the backfills that another session can resume: those on open lanes, and those in a unit that is not
+     * committed.
      *
      * @param isWriting whether the writer may have the unit. Its outcome is unknown, so its backfills are not kept
      */

@@ -25,11 +25,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which queries are reconciled and why, and runs one {@link QueryReconciliation} at a time. A query is reconciled when it has no valid
- * resume token, and again in each round of {@link AntiEntropy}. Loop only.
+ * Decides which queries are reconciled and why, and runs one {@link QueryReconciliation} at a time. A query is
+ * reconciled when it has no valid resume token, and again in each round of {@link AntiEntropy}. Loop only.
  */
 final class ReceiveReconciliation {
-    /** With so many times more documents than the sender, receiving all of the sender's is cheaper than scanning our own. */
+    /**
+     * With so many times more documents than the sender, receiving all of the sender's is cheaper than scanning our
+     * own.
+     */
     private static final int OWN_PER_REMOTE_MAX = 8;
 
     /** What the two peers exchange to find one document that we lack. */
@@ -63,7 +66,10 @@ final class ReceiveReconciliation {
 
     private Runnable onRoundEnd = () -> {};
 
-    /** The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their queries. */
+    /**
+     * The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their
+     * queries.
+     */
     private final Set<String> copiesNamed = new TreeSet<>();
 
     ReceiveReconciliation(
@@ -75,7 +81,10 @@ final class ReceiveReconciliation {
         this.interruptions = context.progress().interruptedReconciliations();
     }
 
-    /** The sender may have purged tombstones of these collections since we last synced; an empty list means all. See {@link SurplusOffer}. */
+    /**
+     * The sender may have purged tombstones of these collections since we last synced; an empty list means all. See
+     * {@link SurplusOffer}.
+     */
     void offerSurplusOf(List<String> collections) {
         if (collections.isEmpty()) {
             purgedCollections = null;
@@ -84,7 +93,10 @@ final class ReceiveReconciliation {
         }
     }
 
-    /** Enqueues the queries that the sender starts from nothing. Documents can leave a filtered query, so such a query needs the barrier. */
+    /**
+     * Enqueues the queries that the sender starts from nothing. Documents can leave a filtered query, so such a query
+     * needs the barrier.
+     */
     void enqueue(Message.ResumeOk ok) {
         List<Long> wanted = ok.queries().stream().filter(queries::isWanted).toList();
         queue.addAll(wanted);
@@ -240,7 +252,10 @@ final class ReceiveReconciliation {
         return SyncThreshold.RECONCILIATION_BYTES.isExceededBy(savedBytes) && savedBytes > commonBytes(own);
     }
 
-    /** A reconciliation does not resume, while a plain backfill does. So each interruption doubles the bytes that we accept to receive in vain. */
+    /**
+     * A reconciliation does not resume, while a plain backfill does. So each interruption doubles the bytes that we
+     * accept to receive in vain.
+     */
     private boolean outlastsSessions(long own) {
         return interruptions > 1
                 && SyncThreshold.RECONCILIATION_BYTES.value() << Math.min(interruptions, Integer.SIZE)
@@ -270,7 +285,10 @@ final class ReceiveReconciliation {
         return mayHavePurged ? QueryReconciliation.Purpose.RESYNC : QueryReconciliation.Purpose.FIRST_SYNC;
     }
 
-    /** Unselected copies are named in each anti-entropy round, and after a lost resume token, which restarts the interval between rounds. */
+    /**
+     * Unselected copies are named in each anti-entropy round, and after a lost resume token, which restarts the
+     * interval between rounds.
+     */
     private @Nullable UnselectedCopies copiesToName(Selection selection, ItemHash order, Map<String, Long> left) {
         SubscriptionQuery query = selection.query();
         if (query == null || !selection.isFiltered() || copiesNamed.contains(query.collection())) {

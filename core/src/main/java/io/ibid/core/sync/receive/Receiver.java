@@ -28,9 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving direction of one session. It sends our subscriptions and our resume token, stages the changes that arrive, and at each CUT
- * applies them in one commit together with the new token. So readers see all of a unit or none of it, and after any failure the token
- * matches the data. Loop only.
+ * The receiving direction of one session. It sends our subscriptions and our resume token, stages the changes that
+ * arrive, and at each CUT applies them in one commit together with the new token. So readers see all of a unit or none
+ * of it, and after any failure the token matches the data. Loop only.
  */
 public final class Receiver {
 
@@ -180,8 +180,8 @@ public final class Receiver {
     }
 
     /**
-     * The remote peer offers to resume a lane from us. We may have evicted documents that it has staged, and without a token our RESUME
-     * names no evictions, so they follow in FORGET.
+     * The remote peer offers to resume a lane from us. We may have evicted documents that it has staged, and without a
+     * token our RESUME names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
         if (start == Start.UNKNOWN || start == Start.WITHOUT_TOKEN) {
@@ -198,8 +198,8 @@ public final class Receiver {
     }
 
     /**
-     * Whether the next session must reconcile again. This one finds our evicted documents by a reconciliation, which cannot see those that the
-     * remote peer has only staged, and our sender has resumed a lane that may contain some.
+     * Whether the next session must reconcile again. This one finds our evicted documents by a reconciliation, which
+     * cannot see those that the remote peer has only staged, and our sender has resumed a lane that may contain some.
      */
     public boolean mustReconcileAgain() {
         return phase != Phase.PREPARING
@@ -207,7 +207,10 @@ public final class Receiver {
                 && context.session().hasResumedDespiteEvictions();
     }
 
-    /** Whether RESUME goes without a token, so that it cannot reveal a rollback of the sender. Before RESUME, whether it may. */
+    /**
+     * Whether RESUME goes without a token, so that it cannot reveal a rollback of the sender. Before RESUME, whether it
+     * may.
+     */
     public boolean mayResumeWithoutToken(Published snapshot) {
         return switch (start) {
             case TOKEN_DROPPED -> true;
@@ -290,7 +293,10 @@ public final class Receiver {
         evictions.startReport();
     }
 
-    /** The ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its queries from nothing. */
+    /**
+     * The ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its queries from
+     * nothing.
+     */
     private List<Long> completeQueries() {
         ResumeToken token = tokens.current();
         return token == null || token.commit() == 0 ? List.of() : queries.idsOf(token.complete());
@@ -462,7 +468,10 @@ public final class Receiver {
         }
     }
 
-    /** A write to the scratch storage has finished: there is capacity for more credit, and whatever waited for the write continues. */
+    /**
+     * A write to the scratch storage has finished: there is capacity for more credit, and whatever waited for the write
+     * continues.
+     */
     private void onFlushed() {
         flowControl.grantCredit();
         unit.commitIfReady();
@@ -496,7 +505,10 @@ public final class Receiver {
         progressive.onTokenChanged();
     }
 
-    /** A commit was published. It may bring what our unit waits for, or evict documents that the sender believes we hold. */
+    /**
+     * A commit was published. It may bring what our unit waits for, or evict documents that the sender believes we
+     * hold.
+     */
     public void onCommit(Commit commit) {
         if (commit.origin() != null) {
             unit.onRemoteCommit();
@@ -521,8 +533,8 @@ public final class Receiver {
     }
 
     /**
-     * Too many evictions to keep in memory end the session instead. The resume token is older than the evictions, so the next session names
-     * them in RESUME or reconciles.
+     * Too many evictions to keep in memory end the session instead. The resume token is older than the evictions, so
+     * the next session names them in RESUME or reconciles.
      */
     private void reportEvicted(List<DocumentKey> evicted, long commit) {
         tokens.noteEviction(commit);
@@ -599,7 +611,9 @@ public final class Receiver {
 
     // ---- status
 
-    /** Whether a backfill waits for that of another sender. The remote peer then probably has what the other one brings. */
+    /**
+     * Whether a backfill waits for that of another sender. The remote peer then probably has what the other one brings.
+     */
     public boolean awaitsOtherBackfill() {
         return precedence.mustWait();
     }
@@ -630,7 +644,10 @@ public final class Receiver {
         return writer.lastCommitWallMs();
     }
 
-    /** For example {@code receiver STREAMING revision=1 token=17 unit=COMMITTING cut=41 push=EAGER lanes=[lane 0 STAGING …] …}. */
+    /**
+     * For example {@code receiver STREAMING revision=1 token=17 unit=COMMITTING cut=41 push=EAGER lanes=[lane 0 STAGING
+     * …] …}.
+     */
     @Override
     public String toString() {
         return "receiver " + phase + " revision=" + queries.revision() + " " + tokens + " " + unit + " lanes=" + lanes

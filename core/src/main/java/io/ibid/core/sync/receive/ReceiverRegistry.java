@@ -93,7 +93,8 @@ public final class ReceiverRegistry {
     }
 
     /**
-     * Keeps what the session has staged for the next one. If that one has started already, nothing would resume it, and the sender is not gone.
+     * Keeps what the session has staged for the next one. If that one has started already, nothing would resume it, and
+     * the sender is not gone.
      */
     void sessionEnded(StoreId sender, SessionContext session, InterruptedTransfer transfer) {
         List<SessionContext> running = sessionsWith(sender);
@@ -154,8 +155,8 @@ public final class ReceiverRegistry {
     // ---- interrupted transfers
 
     /**
-     * Continues the session once the sender's interrupted transfer can be read. Mostly that is at once, and then the scratch storage is left
-     * alone: it may be unopened, or on a full disk.
+     * Continues the session once the sender's interrupted transfer can be read. Mostly that is at once, and then the
+     * scratch storage is left alone: it may be unopened, or on a full disk.
      */
     void afterFlush(StoreId sender, SessionContext session, Runnable then) {
         if (interrupted.isFlushed(sender)) {
@@ -185,7 +186,8 @@ public final class ReceiverRegistry {
     }
 
     /**
-     * A sender has a new store, which cannot resume the transfers of the former one, and takes over its progressive sync.
+     * A sender has a new store, which cannot resume the transfers of the former one, and takes over its progressive
+     * sync.
      *
      * @return the tokens to store in one write
      */

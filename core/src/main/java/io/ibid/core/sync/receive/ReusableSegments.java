@@ -16,9 +16,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe: half an entry, the
- * documents that a sender picks outside its scan, and a lane whose checkpoint is void. A segment counts for nothing until a REUSE puts it on
- * a lane, so it stays valid whatever has happened between the sessions. Loop only.
+ * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe:
+ * half an entry, the documents that a sender picks outside its scan, and a lane whose checkpoint is void. A segment
+ * counts for nothing until a REUSE puts it on a lane, so it stays valid whatever has happened between the sessions.
+ * Loop only.
  */
 final class ReusableSegments {
     /** The newest partial entries that are kept. Each lane leaves at most one. */
@@ -55,7 +56,10 @@ final class ReusableSegments {
         this.context = context;
     }
 
-    /** Takes over the segments, newest first, and sends STAGED for as many as the limits allow. Hashes them off the loop. */
+    /**
+     * Takes over the segments, newest first, and sends STAGED for as many as the limits allow. Hashes them off the
+     * loop.
+     */
     void offer(List<Segment> segments, Runnable then) {
         long bytes = 0;
         for (Segment segment : segments) {
@@ -137,7 +141,10 @@ final class ReusableSegments {
                 FaultCode.BUSY, "reconnect to send again: REUSE names changes that are no longer staged");
     }
 
-    /** Shares what the next session may still need. A partial entry that was mostly reused lives on in its successor, and is freed. */
+    /**
+     * Shares what the next session may still need. A partial entry that was mostly reused lives on in its successor,
+     * and is freed.
+     */
     List<Segment> shareUnused() {
         for (Partial partial : partials) {
             if (2 * partial.used.cardinality() >= partial.pieces.size() && partialEntries.remove(partial.segment)) {

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive entries of one lane, or the bytes of an entry that has arrived in part. The loop fills a segment and seals it. After that
- * nothing is added, so other threads may scan it while the loop stages what follows.
+ * Consecutive entries of one lane, or the bytes of an entry that has arrived in part. The loop fills a segment and
+ * seals it. After that nothing is added, so other threads may scan it while the loop stages what follows.
  */
 final class Segment {
     private final Blocks blocks;

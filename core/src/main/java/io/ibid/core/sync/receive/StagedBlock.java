@@ -22,8 +22,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The staged entries of one CHUNK, in one array. It starts with tables of the collections, shapes and version vectors, which neighbouring
- * documents mostly share, and the entries refer to them by number. The form is never sent, but {@link StagingSaver} stores it. Confined to one thread.
+ * The staged entries of one CHUNK, in one array. It starts with tables of the collections, shapes and version vectors,
+ * which neighbouring documents mostly share, and the entries refer to them by number. The form is never sent, but
+ * {@link StagingSaver} stores it. Confined to one thread.
  */
 final class StagedBlock {
     /** In place of a shape's number. */

@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit, or a batch of a progressive backfill, as the writer sees it: the staged segments without the documents that were requested again.
- * The holder of the write lock reads it and records its findings here; the loop reads them afterwards.
+ * A unit, or a batch of a progressive backfill, as the writer sees it: the staged segments without the documents that
+ * were requested again. The holder of the write lock reads it and records its findings here; the loop reads them
+ * afterwards.
  */
 final class StagedUnit implements IncomingUnit {
     private final RemotePeer remote;
@@ -114,8 +115,8 @@ final class StagedUnit implements IncomingUnit {
     }
 
     /**
-     * The first documents of which the sender has an older version than we have. Only for a unit without a commit; otherwise the commit
-     * names them.
+     * The first documents of which the sender has an older version than we have. Only for a unit without a commit;
+     * otherwise the commit names them.
      */
     List<Message.NeededDocument> staleAtSender() {
         return staleAtSender;

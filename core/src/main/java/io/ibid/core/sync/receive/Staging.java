@@ -9,11 +9,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stages the changes of one lane in {@link Segment}s. Bytes release their credit only once they are in memory or written to the scratch
- * storage, so a slow disk slows the sender down. Loop only.
+ * Stages the changes of one lane in {@link Segment}s. Bytes release their credit only once they are in memory or
+ * written to the scratch storage, so a slow disk slows the sender down. Loop only.
  */
 final class Staging {
-    /** A segment holds this fraction of what was staged before it, so their number grows with the logarithm of the size. */
+    /**
+     * A segment holds this fraction of what was staged before it, so their number grows with the logarithm of the size.
+     */
     private static final int SEGMENTS_PER_SIZE = 128;
 
     private final StagingStorage.Allowance memory;
@@ -169,7 +171,10 @@ final class Staging {
         return taken;
     }
 
-    /** Removes and returns the first segments that were read at this commit or before; none while one of them is not flushed. */
+    /**
+     * Removes and returns the first segments that were read at this commit or before; none while one of them is not
+     * flushed.
+     */
     List<Segment> takeReadUpTo(long commit) {
         List<Segment> taken =
                 seal().stream().takeWhile(segment -> segment.readAt() <= commit).toList();

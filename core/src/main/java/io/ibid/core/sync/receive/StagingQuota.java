@@ -4,8 +4,9 @@ import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what all sessions of a database have staged, in memory and in the scratch storage, against {@code staging_bytes_max}. Above half
- * of it only one session's backfills continue: if all continued until the quota is full, none could end. Loop only.
+ * Counts what all sessions of a database have staged, in memory and in the scratch storage, against
+ * {@code staging_bytes_max}. Above half of it only one session's backfills continue: if all continued until the quota
+ * is full, none could end. Loop only.
  */
 final class StagingQuota {
     private final long bytesMax;
@@ -46,8 +47,8 @@ final class StagingQuota {
     }
 
     /**
-     * Whether a session that has kept the quota full since this time must end. The wait then begins again for all others: the space is freed
-     * a moment later, and if they all ended together, none would ever finish its unit.
+     * Whether a session that has kept the quota full since this time must end. The wait then begins again for all
+     * others: the space is freed a moment later, and if they all ended together, none would ever finish its unit.
      */
     boolean mustGiveWay(long sinceMs, long nowMs) {
         boolean isDue = SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - Math.max(sinceMs, gaveWayMs));

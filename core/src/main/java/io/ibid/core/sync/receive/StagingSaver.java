@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Copies the staged changes of a slow or interrupted transfer into the store, so that a device which is killed again and again still gets the
- * unit. The next process offers them as {@link ReusableSegments}, which are valid whatever has happened meanwhile. The pause between two saves
- * doubles, and each has a limit, so a fast transfer writes little twice. A server saves nothing: its store is replicated, and has a quota. One
- * session; loop only.
+ * Copies the staged changes of a slow or interrupted transfer into the store, so that a device which is killed again
+ * and again still gets the unit. The next process offers them as {@link ReusableSegments}, which are valid whatever has
+ * happened meanwhile. The pause between two saves doubles, and each has a limit, so a fast transfer writes little
+ * twice. A server saves nothing: its store is replicated, and has a quota. One session; loop only.
  */
 final class StagingSaver {
     private static final Logger log = Logs.of(StagingSaver.class);

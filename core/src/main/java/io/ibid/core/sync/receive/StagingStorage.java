@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Where all sessions of a database stage changes: in memory up to an {@link Allowance} per session, and beyond it in the scratch storage.
- * Only the copies that a {@link StagingSaver} puts into the store survive a restart. Loop only, except for reading.
+ * Where all sessions of a database stage changes: in memory up to an {@link Allowance} per session, and beyond it in
+ * the scratch storage. Only the copies that a {@link StagingSaver} puts into the store survive a restart. Loop only,
+ * except for reading.
  */
 final class StagingStorage {
     private static final Logger log = Logs.of(StagingStorage.class);
@@ -84,13 +85,19 @@ final class StagingStorage {
         return ++lastSegmentId;
     }
 
-    /** Writes the batch off the loop, after all earlier ones. {@code done} is called on the loop with null or the failure. */
+    /**
+     * Writes the batch off the loop, after all earlier ones. {@code done} is called on the loop with null or the
+     * failure.
+     */
     void write(Batch batch, Consumer<@Nullable Throwable> done) {
         writes.add(new Write(batch, done));
         startNextWrite();
     }
 
-    /** Writes a batch of removals, however long the disk is full. After any other failure the entries are gone at the next start. */
+    /**
+     * Writes a batch of removals, however long the disk is full. After any other failure the entries are gone at the
+     * next start.
+     */
     void remove(Batch batch) {
         write(batch, failure -> {
             if (failure != null && StorageRetry.isDue(failure, 0)) {
@@ -150,7 +157,9 @@ final class StagingStorage {
         }
     }
 
-    /** Retries while the disk is full. After any other failure, the next process loads the rows and discards them again. */
+    /**
+     * Retries while the disk is full. After any other failure, the next process loads the rows and discards them again.
+     */
     void removeSaved(List<SidePut> rows) {
         if (removals.isEmpty()) {
             timers.after(0, () -> {

@@ -6,8 +6,8 @@ import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * The rule for received changes that a full disk or a quota rejects. They are held and written again, so that the session continues once there is space.
- * If that takes long, the session ends, which tells the sender the cause.
+ * The rule for received changes that a full disk or a quota rejects. They are held and written again, so that the
+ * session continues once there is space. If that takes long, the session ends, which tells the sender the cause.
  */
 final class StorageRetry {
     /** Between two attempts, and before the sender reconnects. */

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enqueues repairs for documents that only we have and that the remote peer may have deleted and purged, so that a peer that still knows the
- * deletion responds with it. There can be any number of them: each page is read off the loop, and is in the store before the next one is
- * read. Loop only.
+ * Enqueues repairs for documents that only we have and that the remote peer may have deleted and purged, so that a peer
+ * that still knows the deletion responds with it. There can be any number of them: each page is read off the loop, and
+ * is in the store before the next one is read. Loop only.
  */
 final class SurplusOffer {
     private final ReceiveContext context;

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The resume token for one sender during one session. A token is written in the same commit as the data that it describes. A unit that
- * changes nothing makes no commit, so its token waits for the next commit or for a minute; an older token is always valid. The first token
- * that completes a query is written at once. Loop only.
+ * The resume token for one sender during one session. A token is written in the same commit as the data that it
+ * describes. A unit that changes nothing makes no commit, so its token waits for the next commit or for a minute; an
+ * older token is always valid. The first token that completes a query is written at once. Loop only.
  */
 final class TokenTracker {
     private static final Logger log = Logs.of(TokenTracker.class);
@@ -92,7 +92,10 @@ final class TokenTracker {
         }
     }
 
-    /** Prefers the existing object to an equal new one, so that an idle session holds no copy of what the database holds anyway. */
+    /**
+     * Prefers the existing object to an equal new one, so that an idle session holds no copy of what the database holds
+     * anyway.
+     */
     private static <T> T reuse(T existing, T created) {
         return created.equals(existing) ? existing : created;
     }
@@ -118,7 +121,10 @@ final class TokenTracker {
         return queries.stream().filter(query -> !isComplete(query)).toList();
     }
 
-    /** Whether this sender has yet to complete a query that was complete before: by another sender, or by an invalidated token. */
+    /**
+     * Whether this sender has yet to complete a query that was complete before: by another sender, or by an invalidated
+     * token.
+     */
     boolean repeatsCompleteQuery(SortedSet<QueryKey> queries) {
         return incomplete(queries).stream().anyMatch(context.registry()::wasComplete);
     }
@@ -133,14 +139,17 @@ final class TokenTracker {
         return tags;
     }
 
-    /** The wall time of the last anti-entropy round with this sender, whatever the queries were then; {@code Long.MAX_VALUE} without a token. */
+    /**
+     * The wall time of the last anti-entropy round with this sender, whatever the queries were then;
+     * {@code Long.MAX_VALUE} without a token.
+     */
     long lastAntiEntropyMs() {
         return current == null ? Long.MAX_VALUE : current.comparedMs();
     }
 
     /**
-     * Called under the write lock. False once our store has a new id: the sender omits what it has received from the former id, and that
-     * may be lost.
+     * Called under the write lock. False once our store has a new id: the sender omits what it has received from the
+     * former id, and that may be lost.
      */
     boolean isValidFor(Head head) {
         return head.storeId().equals(ownStore);
@@ -148,7 +157,10 @@ final class TokenTracker {
 
     // ---- events that restrict the token
 
-    /** The queries on these collections start from nothing; an empty list means all. The stored token stays until a unit replaces it. */
+    /**
+     * The queries on these collections start from nothing; an empty list means all. The stored token stays until a unit
+     * replaces it.
+     */
     void invalidate(List<String> collections) {
         if (collections.isEmpty()) {
             tags = Message.NO_TAGS;
@@ -178,8 +190,8 @@ final class TokenTracker {
     }
 
     /**
-     * A parked query promises that we hold what it selected. So no query is parked at a position from before an eviction, even if it is
-     * cancelled later: the evicted documents have not come back yet.
+     * A parked query promises that we hold what it selected. So no query is parked at a position from before an
+     * eviction, even if it is cancelled later: the evicted documents have not come back yet.
      */
     private ResumeToken dropParkedIfEvicted(ResumeToken before, ResumeToken after) {
         return before.asOf() < evictedAt ? after.withoutParked() : after;
@@ -244,8 +256,8 @@ final class TokenTracker {
     }
 
     /**
-     * Whether the token is the first to say that a sync scope withholds a collection. It must be durable before the ACK, on which the sender
-     * drops its repairs and refusals of that collection.
+     * Whether the token is the first to say that a sync scope withholds a collection. It must be durable before the
+     * ACK, on which the sender drops its repairs and refusals of that collection.
      */
     boolean closesScope(ResumeToken token) {
         return token.tags().entrySet().stream()

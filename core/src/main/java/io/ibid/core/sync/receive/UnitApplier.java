@@ -17,10 +17,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the unit that a CUT closes, and responds to the CUT exactly once. The unit becomes one commit, together with the resume token.
+ * Applies the unit that a CUT closes, and responds to the CUT exactly once. The unit becomes one commit, together with
+ * the resume token.
  *
- * <p><b>ACK</b> is sent only in the phase {@link Phase#DURABLE}. <b>NEED</b> is sent when deltas build on versions that we lack. Then
- * nothing was applied: the named documents are dropped from the unit, the sender sends them again, and its next CUT closes the rest too.
+ * <p><b>ACK</b> is sent only in the phase {@link Phase#DURABLE}. <b>NEED</b> is sent when deltas build on versions that
+ * we lack. Then nothing was applied: the named documents are dropped from the unit, the sender sends them again, and
+ * its next CUT closes the rest too.
  *
  * <pre>
  * RECEIVING --CUT--&gt; SEALED --&gt; COMMITTING --&gt; DURABLE ------ACK--&gt; RECEIVING
@@ -35,13 +37,22 @@ final class UnitApplier {
     private enum Phase implements CheckedPhase<Phase> {
         /** Every CUT was answered. */
         RECEIVING,
-        /** A CUT has closed the unit. It waits for its writes to the scratch storage, and for a progressive batch in flight. */
+        /**
+         * A CUT has closed the unit. It waits for its writes to the scratch storage, and for a progressive batch in
+         * flight.
+         */
         SEALED,
         /** The writer has the unit. */
         COMMITTING,
-        /** The unit, and the state that it was compared with, is fsynced and published. An empty unit is durable at once. */
+        /**
+         * The unit, and the state that it was compared with, is fsynced and published. An empty unit is durable at
+         * once.
+         */
         DURABLE,
-        /** Deltas build on versions that we lack. Under {@link LazyPush} the unit waits here for another peer to bring them. */
+        /**
+         * Deltas build on versions that we lack. Under {@link LazyPush} the unit waits here for another peer to bring
+         * them.
+         */
         MISSING_BASE,
         /** The storage has rejected the unit. It is {@linkplain StorageRetry written again}, or the session ends. */
         FAILED;
@@ -103,7 +114,10 @@ final class UnitApplier {
         this.lazyPush = new LazyPush(context, this::commitIfReady);
     }
 
-    /** The session continues an interrupted transfer, and may not last for a long NEED. So the lists start small, and double. */
+    /**
+     * The session continues an interrupted transfer, and may not last for a long NEED. So the lists start small, and
+     * double.
+     */
     void expectInterruption() {
         needBytes = Math.min(needBytes, ListBudget.SHORT_BYTES);
     }
@@ -151,7 +165,10 @@ final class UnitApplier {
         }
     }
 
-    /** After the end of the session the unit is discarded, and must not be mistaken for an empty one that advances the token. */
+    /**
+     * After the end of the session the unit is discarded, and must not be mistaken for an empty one that advances the
+     * token.
+     */
     private boolean mayCommit() {
         return (phase == Phase.SEALED || phase == Phase.MISSING_BASE)
                 && !writer.isBusy()

@@ -7,7 +7,10 @@ import io.ibid.core.sync.progress.ResumeToken;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Submits the staged changes of one session to the writer, one unit or progressive batch at a time, and counts the outcomes. Loop only. */
+/**
+ * Submits the staged changes of one session to the writer, one unit or progressive batch at a time, and counts the
+ * outcomes. Loop only.
+ */
 final class UnitWriter {
     private final ReceiveContext context;
     private final EvictionReporter evictions;

@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of a subscribed collection that none of our queries selects, mostly because they have left one. The sender does not know that
- * we hold them, and their tombstones match no query. So anti-entropy names them in WANT, and the sender returns those of which it has a later
- * version or a tombstone. The scans run off the loop, one at a time.
+ * The documents of a subscribed collection that none of our queries selects, mostly because they have left one. The
+ * sender does not know that we hold them, and their tombstones match no query. So anti-entropy names them in WANT, and
+ * the sender returns those of which it has a later version or a tombstone. The scans run off the loop, one at a time.
  *
  * @param queries all of our queries on the collection
  * @param mayName the documents that the sender may learn of

@@ -1,8 +1,8 @@
 package io.ibid.core.sync.reconcile;
 
 /**
- * The summary of a set of items: their number, and the sum of their hashes modulo 2^128. The hashes are keyed anew for each session, so an
- * attacker cannot prepare documents whose sums collide.
+ * The summary of a set of items: their number, and the sum of their hashes modulo 2^128. The hashes are keyed anew for
+ * each session, so an attacker cannot prepare documents whose sums collide.
  */
 public record Fingerprint(long count, long high, long low) {
 

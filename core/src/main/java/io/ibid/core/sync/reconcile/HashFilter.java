@@ -8,9 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Golomb-Rice coded set of hashes, with about ten bits for each and a false positive rate of 1 in 256. The hashes are scaled to 256
- * slots for each member and sorted. Each difference is written as its quotient by 256 in unary and its remainder in eight bits, most
- * significant bit first. Immutable.
+ * A Golomb-Rice coded set of hashes, with about ten bits for each and a false positive rate of 1 in 256. The hashes are
+ * scaled to 256 slots for each member and sorted. Each difference is written as its quotient by 256 in unary and its
+ * remainder in eight bits, most significant bit first. Immutable.
  */
 public final class HashFilter {
     private static final int REMAINDER_BITS = 8;

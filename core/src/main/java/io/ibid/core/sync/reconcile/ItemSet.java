@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One peer's items in sorted order. Prefix sums make the fingerprint of any range a subtraction. Takes 32 bytes for each item, and half a
- * byte for the sums. Immutable.
+ * One peer's items in sorted order. Prefix sums make the fingerprint of any range a subtraction. Takes 32 bytes for
+ * each item, and half a byte for the sums. Immutable.
  */
 public final class ItemSet {
     private static final int WIDTH = 4;
@@ -35,7 +35,10 @@ public final class ItemSet {
         }
     }
 
-    /** Collects items in any order. Sorting waits for {@link #build}, because the fingerprint alone shows whether two sets are equal. */
+    /**
+     * Collects items in any order. Sorting waits for {@link #build}, because the fingerprint alone shows whether two
+     * sets are equal.
+     */
     public static final class Builder {
         private long[] cells = new long[WIDTH * 64];
         private int size;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes ranges. A sort key is written as the difference from the previous time in the message, and its hash without trailing zero bytes.
- * Range ends are chosen so that one or two bytes of the hash remain. Stateless.
+ * Encodes ranges. A sort key is written as the difference from the previous time in the message, and its hash without
+ * trailing zero bytes. Range ends are chosen so that one or two bytes of the hash remain. Stateless.
  */
 public final class RangeCodec {
     private static final int SETTLED = 0;

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's side of a reconciliation. The peers answer each other's ranges until all are settled. The receiver then knows which of the
- * sender's documents it lacks or has in another version. Used once, by one thread at a time.
+ * One peer's side of a reconciliation. The peers answer each other's ranges until all are settled. The receiver then
+ * knows which of the sender's documents it lacks or has in another version. Used once, by one thread at a time.
  */
 public final class Reconciliation {
     /** The number of ranges in the first message. */
@@ -112,7 +112,10 @@ public final class Reconciliation {
         }
     }
 
-    /** The remote peer's items in the range are known. The receiver records the differences, and the sender lists its own items. */
+    /**
+     * The remote peer's items in the range are known. The receiver records the differences, and the sender lists its
+     * own items.
+     */
     private void answerListing(Answer answer, List<Item> theirs, SortKey start, SortKey end, int from, int to) {
         if (isReceiver) {
             compare(theirs, start, end, from, to);

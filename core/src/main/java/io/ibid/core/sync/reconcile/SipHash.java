@@ -3,8 +3,9 @@ package io.ibid.core.sync.reconcile;
 import io.ibid.core.platform.ArrayViews;
 
 /**
- * SipHash-2-4 with a result of 128 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Collisions cannot be found without
- * the key, and short inputs take a tenth of the time of a cryptographic digest. Not thread-safe.
+ * SipHash-2-4 with a result of 128 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Collisions
+ * cannot be found without the key, and short inputs take a tenth of the time of a cryptographic digest. Not
+ * thread-safe.
  */
 final class SipHash {
 

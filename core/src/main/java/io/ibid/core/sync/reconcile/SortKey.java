@@ -3,8 +3,8 @@ package io.ibid.core.sync.reconcile;
 import java.util.Comparator;
 
 /**
- * The order of documents in a reconciliation. It keeps recent changes together, because peers differ most in those. Both numbers are
- * unsigned.
+ * The order of documents in a reconciliation. It keeps recent changes together, because peers differ most in those.
+ * Both numbers are unsigned.
  *
  * @param time the latest timestamp in the document's version vector
  * @param hash the first eight bytes of the keyed hash of the document's key
@@ -27,7 +27,10 @@ public record SortKey(long time, long hash) implements Comparable<SortKey> {
         return ORDER.compare(this, other);
     }
 
-    /** Returns the key with the shortest encoding that is after {@code before} and not after {@code at}, which must be the greater. */
+    /**
+     * Returns the key with the shortest encoding that is after {@code before} and not after {@code at}, which must be
+     * the greater.
+     */
     static SortKey between(SortKey before, SortKey at) {
         if (before.time != at.time) {
             return new SortKey(at.time, 0);

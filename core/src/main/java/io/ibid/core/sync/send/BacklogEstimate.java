@@ -59,7 +59,8 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * Estimates the changes after the position, of the documents that count. Stops when it has looked at so many documents.
+     * Estimates the changes after the position, of the documents that count. Stops when it has looked at so many
+     * documents.
      *
      * @param remote changes that came from this store do not count; null to count all
      */
@@ -109,8 +110,9 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * A quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the remote peer decides by that
-     * number whether a reconciliation is worthwhile. Documents that the remote peer may not read do not count.
+     * A quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the remote peer
+     * decides by that number whether a reconciliation is worthwhile. Documents that the remote peer may not read do not
+     * count.
      */
     static BacklogEstimate forResumeOk(
             Published snapshot, Position position, StoreId remote, Predicate<DocumentKey> mayRead) {

@@ -12,9 +12,9 @@ import java.util.Iterator;
 import java.util.Queue;
 
 /**
- * Finds the documents that leave or enter a subscription with a condition, by comparing each document before and after a commit. A
- * document that leaves is sent once more, or the remote peer would keep the version that matched. Commits are checked a few documents at a
- * time, so that a large one does not block the loop. Loop only.
+ * Finds the documents that leave or enter a subscription with a condition, by comparing each document before and after
+ * a commit. A document that leaves is sent once more, or the remote peer would keep the version that matched. Commits
+ * are checked a few documents at a time, so that a large one does not block the loop. Loop only.
  */
 final class DepartureTracker {
     /** A commit, with its documents that are not checked yet. Holds both snapshots open. */

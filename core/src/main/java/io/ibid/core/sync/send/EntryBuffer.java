@@ -20,12 +20,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unsent part of one lane's stream. It encodes entries, and puts a reference in place of each run of entries and each piece of an entry
- * that the {@link RemoteStaging} holds already. Positions count the encoded bytes since the session began, and one
- * for each run. Loop only.
+ * The unsent part of one lane's stream. It encodes entries, and puts a reference in place of each run of entries and
+ * each piece of an entry that the {@link RemoteStaging} holds already. Positions count the encoded bytes since the
+ * session began, and one for each run. Loop only.
  */
 final class EntryBuffer {
-    /** An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all. */
+    /**
+     * An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all.
+     */
     record Reference(long position, int bytes, boolean isPiece, int index) {}
 
     /** The positions of a {@link Message.Checkpoint}. */
@@ -48,7 +50,10 @@ final class EntryBuffer {
     /** An estimate of the objects that one held entry takes besides its bytes. */
     private static final int HELD_OVERHEAD_BYTES = 128;
 
-    /** While the memory for staging is used up, a lane holds only this fraction of its limit. That is enough for the first runs of a transfer. */
+    /**
+     * While the memory for staging is used up, a lane holds only this fraction of its limit. That is enough for the
+     * first runs of a transfer.
+     */
     private static final int SCARCITY_DIVISOR = 32;
 
     private final int lane;
@@ -65,7 +70,9 @@ final class EntryBuffer {
 
     private long heldBytes;
     private final Deque<Reference> references = new ArrayDeque<>(0);
-    /** Those that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions small. */
+    /**
+     * Those that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions small.
+     */
     private @Nullable Deque<Checkpoint> checkpoints;
 
     EntryBuffer(int lane, FrameWriter out, RemoteStaging remote, MemoryAccount memory) {
@@ -77,7 +84,9 @@ final class EntryBuffer {
 
     // ---- appending
 
-    /** Whether the entry of this version may be part of a staged run, so that it must be appended as a {@link Delta}. */
+    /**
+     * Whether the entry of this version may be part of a staged run, so that it must be appended as a {@link Delta}.
+     */
     boolean mayBeStaged(DocumentKey key, VersionVector vv) {
         return !held.isEmpty() || !remote.runsFrom(key, vv).isEmpty();
     }

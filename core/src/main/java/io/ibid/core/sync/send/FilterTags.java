@@ -18,10 +18,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects changes of our filter toward the remote peer, that is, of our sync scopes, the peer's read rules and our {@link Handover}. A <i>tag</i> is a number
- * that stands for the filter of one collection. The peer stores the tags with its resume token, because a token covers only the documents
- * that passed the filter at that time. A tag cannot show whether a filter became narrower or wider, so any change counts as wider. Loop
- * only.
+ * Detects changes of our filter toward the remote peer, that is, of our sync scopes, the peer's read rules and our
+ * {@link Handover}. A <i>tag</i> is a number that stands for the filter of one collection. The peer stores the tags
+ * with its resume token, because a token covers only the documents that passed the filter at that time. A tag cannot
+ * show whether a filter became narrower or wider, so any change counts as wider. Loop only.
  */
 final class FilterTags {
     /** The tag of a collection that a map of tags does not name. */
@@ -30,7 +30,10 @@ final class FilterTags {
     private final Access access;
     private final RemotePeer remote;
 
-    /** The tags of the read rules for the collections that the remote peer has named, except those that it may read whole. */
+    /**
+     * The tags of the read rules for the collections that the remote peer has named, except those that it may read
+     * whole.
+     */
     private final SortedMap<String, Long> readRules = new TreeMap<>();
 
     /** The tags as the remote peer knows them. */
@@ -46,8 +49,8 @@ final class FilterTags {
     }
 
     /**
-     * Adds the read rules of a collection to the filter. Permissions deny every collection that they do not list, so only the collections
-     * that the remote peer names can have tags, and those of which a document was withheld.
+     * Adds the read rules of a collection to the filter. Permissions deny every collection that they do not list, so
+     * only the collections that the remote peer names can have tags, and those of which a document was withheld.
      *
      * @return whether the collection is new, and the remote peer may read nothing of it
      */
@@ -70,7 +73,9 @@ final class FilterTags {
         applied = announced;
     }
 
-    /** Returns the collections that are in scope now, and were not at the last call or as far as the remote peer knows. */
+    /**
+     * Returns the collections that are in scope now, and were not at the last call or as far as the remote peer knows.
+     */
     List<String> takeOpenedCollections() {
         SortedMap<String, Long> now = current();
         SortedSet<String> opened = outOfScope(applied);
@@ -80,7 +85,10 @@ final class FilterTags {
         return List.copyOf(opened);
     }
 
-    /** Returns the changed tags of the subscribed collections. The caller must send them, since they count as announced from now on. */
+    /**
+     * Returns the changed tags of the subscribed collections. The caller must send them, since they count as announced
+     * from now on.
+     */
     SortedMap<String, Long> takeChanges(Predicate<String> isSubscribed) {
         SortedMap<String, Long> now = current();
         if (now.isEmpty() && announced.isEmpty()) {

@@ -20,15 +20,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender's half of the HELD exchange, which finds the documents that left a subscription while no {@link DepartureTracker} ran. The
- * remote peer would show their old versions forever. A document is a <i>candidate</i> if it changed in that time and no subscription
- * selects it now. Only the peer knows whether it holds a candidate, so it is asked before the lane's next CUT.
+ * The sender's half of the HELD exchange, which finds the documents that left a subscription while no
+ * {@link DepartureTracker} ran. The remote peer would show their old versions forever. A document is a <i>candidate</i>
+ * if it changed in that time and no subscription selects it now. Only the peer knows whether it holds a candidate, so
+ * it is asked before the lane's next CUT.
  *
- * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE, gets a LIST of the
- * candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time.
+ * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE,
+ * gets a LIST of the candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time.
  *
- * <p>A lane collects candidates in <i>pages</i>. After a full page its scan waits for the responses, and then reports a checkpoint that covers
- * them. After an interruption the pages start small and double, so a session of any length settles some. Loop only.
+ * <p>A lane collects candidates in <i>pages</i>. After a full page its scan waits for the responses, and then reports a
+ * checkpoint that covers them. After an interruption the pages start small and double, so a session of any length
+ * settles some. Loop only.
  */
 final class HeldInquiry {
     private enum Phase {
@@ -128,7 +130,10 @@ final class HeldInquiry {
         }
     }
 
-    /** The candidates of one lane that were not asked about yet, and the filters that the remote peer has sent since the last CUT. */
+    /**
+     * The candidates of one lane that were not asked about yet, and the filters that the remote peer has sent since the
+     * last CUT.
+     */
     static final class Candidates {
         private static final int DOUBLINGS_MAX = 20;
 
@@ -160,7 +165,10 @@ final class HeldInquiry {
             this.context = context;
         }
 
-        /** Keeps the candidate for the next request, unless a filter decides it. Returns true if the filter says that it may be held. */
+        /**
+         * Keeps the candidate for the next request, unless a filter decides it. Returns true if the filter says that it
+         * may be held.
+         */
         boolean add(DocumentKey key) {
             if (Ablation.NOHELD.isOn() || !context.mayShare(key)) {
                 return false;
@@ -183,8 +191,8 @@ final class HeldInquiry {
         }
 
         /**
-         * Has the remote peer asked about the collection at once, unless its filter is known. A request needs a candidate, so this adds a
-         * placeholder. The response need not be a filter.
+         * Has the remote peer asked about the collection at once, unless its filter is known. A request needs a
+         * candidate, so this adds a placeholder. The response need not be a filter.
          */
         void requestFilter(String collection) {
             if (!filters.containsKey(collection) && !requested.contains(collection)) {

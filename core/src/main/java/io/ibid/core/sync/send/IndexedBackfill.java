@@ -25,16 +25,17 @@ import org.slf4j.Logger;
 /**
  * Lets a backfill from nothing find its documents by secondary indexes, instead of reading whole collections.
  *
- * <p>A scan reads the documents that no subscription selects only because the remote peer may hold an older version that was selected. So
- * the remote peer is asked by HELD first. If it holds nothing of a collection, the subscriptions run as statements off the loop, and their
- * results and the tombstones that they select form a {@link Shortlist}. In every other case the lane scans the collection. Loop only.
+ * <p>A scan reads the documents that no subscription selects only because the remote peer may hold an older version
+ * that was selected. So the remote peer is asked by HELD first. If it holds nothing of a collection, the subscriptions
+ * run as statements off the loop, and their results and the tombstones that they select form a {@link Shortlist}. In
+ * every other case the lane scans the collection. Loop only.
  */
 final class IndexedBackfill {
     private static final Logger log = Logs.of(IndexedBackfill.class);
 
     /**
-     * The entries of the change index, up to a commit and in its order, that matter to the lane in these collections. A document may have
-     * changed since, and then has another entry after that commit.
+     * The entries of the change index, up to a commit and in its order, that matter to the lane in these collections. A
+     * document may have changed since, and then has another entry after that commit.
      */
     record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
 

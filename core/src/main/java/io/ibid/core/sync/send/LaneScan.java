@@ -13,7 +13,10 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Merges scans of the change index and lists of its entries, in the order of the index. To be closed before its snapshot. */
+/**
+ * Merges scans of the change index and lists of its entries, in the order of the index. To be closed before its
+ * snapshot.
+ */
 final class LaneScan implements AutoCloseable {
     static final Comparator<ChangeEntry> ORDER =
             Comparator.comparingLong(ChangeEntry::commit).thenComparing(ChangeEntry::key);

@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions that one lane carries, indexed by collection. Tells the scan which documents they select, and from which commit.
+ * The subscriptions that one lane carries, indexed by collection. Tells the scan which documents they select, and from
+ * which commit.
  *
- * <p>A collection is <i>reopened</i> when a sync scope that withheld it opens. The remote peer then has less of the collection than its
- * positions say, so the lane sends it from commit 0. A subscription is on one lane only, except a server's wildcard subscription to all
- * user collections: a backfill lane carries it for the reopened collections, and the live lane for the others. Loop only.
+ * <p>A collection is <i>reopened</i> when a sync scope that withheld it opens. The remote peer then has less of the
+ * collection than its positions say, so the lane sends it from commit 0. A subscription is on one lane only, except a
+ * server's wildcard subscription to all user collections: a backfill lane carries it for the reopened collections, and
+ * the live lane for the others. Loop only.
  */
 final class LaneSubscriptions {
     /** The {@link #baseCommit} of a document that no subscription selects. */
@@ -202,8 +204,9 @@ final class LaneSubscriptions {
     }
 
     /**
-     * The documents of the collections whose subscriptions all name a few ids. No other document there can ever have been selected, so
-     * the lane looks these up instead of scanning. Every device subscribes to its own small peer info like this.
+     * The documents of the collections whose subscriptions all name a few ids. No other document there can ever have
+     * been selected, so the lane looks these up instead of scanning. Every device subscribes to its own small peer info
+     * like this.
      */
     List<DocumentKey> pinnedDocuments() {
         return pinned;
@@ -286,7 +289,9 @@ final class LaneSubscriptions {
         return false;
     }
 
-    /** Whether a subscription {@linkplain RemoteSubscription#isInFullBackfill in a full backfill} selects the document. */
+    /**
+     * Whether a subscription {@linkplain RemoteSubscription#isInFullBackfill in a full backfill} selects the document.
+     */
     boolean backfills(Record record) {
         return on(record.key().collection()).stream()
                 .anyMatch(subscription -> subscription.isInFullBackfill() && subscription.selects(record));
@@ -304,7 +309,10 @@ final class LaneSubscriptions {
 
     // ---- positions; a subscription that is reconciling has none
 
-    /** The earliest commit after which the remote peer may lack changes; {@link Long#MAX_VALUE} if no subscription has a position. */
+    /**
+     * The earliest commit after which the remote peer may lack changes; {@link Long#MAX_VALUE} if no subscription has a
+     * position.
+     */
     long since() {
         return hasReopenedCollection() ? 0 : earliest(all);
     }
@@ -322,7 +330,10 @@ final class LaneSubscriptions {
         return since;
     }
 
-    /** The latest position among the subscriptions that select the document, on which its delta can build; or {@link #NOT_SELECTED}. */
+    /**
+     * The latest position among the subscriptions that select the document, on which its delta can build; or
+     * {@link #NOT_SELECTED}.
+     */
     long baseCommit(String collection, Record record) {
         long base = NOT_SELECTED;
         for (RemoteSubscription subscription : on(collection)) {
@@ -333,7 +344,10 @@ final class LaneSubscriptions {
         return base > 0 && reopened.contains(collection) ? 0 : base;
     }
 
-    /** The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the wildcard. */
+    /**
+     * The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the
+     * wildcard.
+     */
     long departuresUnknownAfter(String collection) {
 
         long after = Long.MAX_VALUE;

@@ -22,11 +22,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The sender's half of setting documents aside during one session. A document is set aside when the remote peer refuses it or when it
- * cannot be sent. It is cleared when a unit that carried it is acknowledged without a refusal.
+ * The sender's half of setting documents aside during one session. A document is set aside when the remote peer refuses
+ * it or when it cannot be sent. It is cleared when a unit that carried it is acknowledged without a refusal.
  *
- * <p>When the list may be incomplete, because it overflowed or a REFUSED was lost, the next session rejects the resume token. The
- * reconciliation that follows sends all that the remote peer lacks, so each refusal is reported again. Loop only.
+ * <p>When the list may be incomplete, because it overflowed or a REFUSED was lost, the next session rejects the resume
+ * token. The reconciliation that follows sends all that the remote peer lacks, so each refusal is reported again. Loop
+ * only.
  */
 final class OutgoingSetAside {
     /** In place of a lane: a CUT has closed the unit that carries the document. */
@@ -102,7 +103,10 @@ final class OutgoingSetAside {
         return isFindingUnlisted;
     }
 
-    /** Clears the documents that the remote peer no longer wants or may no longer read, and returns the others for a retry. */
+    /**
+     * Clears the documents that the remote peer no longer wants or may no longer read, and returns the others for a
+     * retry.
+     */
     List<DocumentKey> startRetries(Predicate<DocumentKey> isDue) {
         update(list().without(list().documents().keySet().stream()
                 .filter(isDue.negate())
@@ -117,7 +121,8 @@ final class OutgoingSetAside {
      * Handles a REFUSED.
      *
      * @param ofOthers the documents of which the unit has carried only other users' copies, besides any stored version
-     * @return the documents that deserve a retry: they have changed since the last CUT, or the refusal may have meant another user's copy
+     * @return the documents that deserve a retry: they have changed since the last CUT, or the refusal may have meant
+     *     another user's copy
      */
     List<DocumentKey> on(Message.Refused refused, long lastCut, Set<DocumentKey> ofOthers) {
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
@@ -154,7 +159,10 @@ final class OutgoingSetAside {
                 && (isListed(record.key()) || record.commit() > progress.acknowledged());
     }
 
-    /** Lists a document that exceeds the limits of the wire. The remote peer will never report it, so the list is saved at once. */
+    /**
+     * Lists a document that exceeds the limits of the wire. The remote peer will never report it, so the list is saved
+     * at once.
+     */
     void addUnsendable(Record record, SetAsideReason reason) {
         add(Collections.singletonMap(record.key(), entry(reason, record)), false);
         progress.save();
@@ -165,7 +173,10 @@ final class OutgoingSetAside {
         });
     }
 
-    /** Whether a crash would lose the record that a document was left out. No CHUNK or CUT may lead the remote peer past it until then. */
+    /**
+     * Whether a crash would lose the record that a document was left out. No CHUNK or CUT may lead the remote peer past
+     * it until then.
+     */
     boolean isSaving() {
         return unsavedDocuments > 0;
     }
@@ -208,7 +219,10 @@ final class OutgoingSetAside {
         }
     }
 
-    /** Clears a document whose stored version cannot be handed over, unless it is listed for the present user's retained copy. */
+    /**
+     * Clears a document whose stored version cannot be handed over, unless it is listed for the present user's retained
+     * copy.
+     */
     void clearUnlessRetained(DocumentKey key) {
         if (list().contains(key)) {
             try (Published now = host.published()) {
@@ -264,7 +278,10 @@ final class OutgoingSetAside {
         announceChanges();
     }
 
-    /** Sends the changes of the list in SET_ASIDE, and starts a new session once there is capacity for unlisted documents. */
+    /**
+     * Sends the changes of the list in SET_ASIDE, and starts a new session once there is capacity for unlisted
+     * documents.
+     */
     void announceChanges() {
         SetAsideList before = announced;
         SetAsideList now = list();

@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The documents that the remote peer has reported as evicted in this session. A version that the peer sent before the eviction may commit
- * here after the report. So for these documents, a version's origin does not prove that the peer still has it. Loop only.
+ * The documents that the remote peer has reported as evicted in this session. A version that the peer sent before the
+ * eviction may commit here after the report. So for these documents, a version's origin does not prove that the peer
+ * still has it. Loop only.
  */
 final class RemoteEvictions {
     private final Set<DocumentKey> documents = new TreeSet<>();

@@ -15,11 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the remote peer has kept of interrupted sessions, as its STAGED names it. The sender picks documents as if there were nothing; only
- * {@link EntryBuffer} replaces equal entries by references. So a stale or lost offer costs bytes and never changes a result. Loop only.
+ * What the remote peer has kept of interrupted sessions, as its STAGED names it. The sender picks documents as if there
+ * were nothing; only {@link EntryBuffer} replaces equal entries by references. So a stale or lost offer costs bytes and
+ * never changes a result. Loop only.
  */
 final class RemoteStaging {
-    /** Overlapping queries bring one version several times, so runs may begin alike. The limit bounds the comparisons. */
+    /**
+     * Overlapping queries bring one version several times, so runs may begin alike. The limit bounds the comparisons.
+     */
     private static final int ALIKE_RUNS_MAX = 8;
 
     private enum Phase implements CheckedPhase<Phase> {

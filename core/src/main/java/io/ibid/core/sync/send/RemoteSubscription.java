@@ -9,7 +9,8 @@ import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of the remote peer, and how far its backfill has come. Every subscription ends up LIVE, by one of these paths:
+ * One subscription of the remote peer, and how far its backfill has come. Every subscription ends up LIVE, by one of
+ * these paths:
  *
  * <pre>
  * covered by the resume token:     NEW, RESUMED, LIVE
@@ -18,18 +19,23 @@ import org.jspecify.annotations.Nullable;
  * our store is empty:              NEW, UNRECONCILED, LIVE
  * </pre>
  *
- * <p>A LIVE or RESUMED subscription keeps its phase while a reopened collection is sent again, which {@link LaneSubscriptions} tracks, and
- * during anti-entropy. Loop only, except {@link #query} and {@link #selects}.
+ * <p>A LIVE or RESUMED subscription keeps its phase while a reopened collection is sent again, which
+ * {@link LaneSubscriptions} tracks, and during anti-entropy. Loop only, except {@link #query} and {@link #selects}.
  */
 final class RemoteSubscription {
     enum Phase implements CheckedPhase<Phase> {
         /** On no lane yet. */
         NEW,
-        /** Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT. */
+        /**
+         * Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT.
+         */
         UNRECONCILED,
         /** Waits for {@link SendReconciliation}. Its lane does not scan, and gets no CUT. */
         RECONCILING,
-        /** Is sent the differences that the reconciliation found, and the changes since. All later departures were tracked. */
+        /**
+         * Is sent the differences that the reconciliation found, and the changes since. All later departures were
+         * tracked.
+         */
         RECONCILED,
         /** Is sent all changes after {@link #since}. Documents may have left it untracked. */
         BACKFILLING,
@@ -55,10 +61,16 @@ final class RemoteSubscription {
     private final @Nullable SubscriptionQuery query;
     private Phase phase = Phase.NEW;
 
-    /** Our commit up to which the remote peer has what the query selects, counting the unit in flight; 0 if it has nothing. */
+    /**
+     * Our commit up to which the remote peer has what the query selects, counting the unit in flight; 0 if it has
+     * nothing.
+     */
     private long since;
 
-    /** The remote peer still has the versions that it sent us after this commit. It may have evicted earlier ones without a report. */
+    /**
+     * The remote peer still has the versions that it sent us after this commit. It may have evicted earlier ones
+     * without a report.
+     */
     private long originTrustedAfter;
 
     private long nextAntiEntropyMs = Long.MIN_VALUE;
@@ -94,7 +106,10 @@ final class RemoteSubscription {
         originTrustedAfter = head;
     }
 
-    /** Starts the backfill when the lane opens, unless it has started before. Returns whether it starts with a reconciliation. */
+    /**
+     * Starts the backfill when the lane opens, unless it has started before. Returns whether it starts with a
+     * reconciliation.
+     */
     boolean startBackfill(long head) {
         if (phase != Phase.NEW && phase != Phase.UNRECONCILED) {
             return false;
@@ -114,7 +129,10 @@ final class RemoteSubscription {
         transitionTo(Phase.BACKFILLING);
     }
 
-    /** @param commit the remote peer has, or is queued to get, all that the query selected at this commit; 0 if it has nothing */
+    /**
+     * @param commit the remote peer has, or is queued to get, all that the query selected at this commit; 0 if it has
+     *     nothing
+     */
     void finishReconciliation(long commit) {
         transitionTo(commit > 0 ? Phase.RECONCILED : Phase.BACKFILLING);
         since = commit;
@@ -128,8 +146,8 @@ final class RemoteSubscription {
     }
 
     /**
-     * Whether the remote peer still has what it sent us before this session is known only if both directions have a resume token. Its
-     * token shows that it has reported its evictions, and ours that it was not rolled back.
+     * Whether the remote peer still has what it sent us before this session is known only if both directions have a
+     * resume token. Its token shows that it has reported its evictions, and ours that it was not rolled back.
      */
     void distrustOriginUpTo(long head, boolean lacksOwnToken) {
         if (!isComplete() || lacksOwnToken) {
@@ -137,7 +155,9 @@ final class RemoteSubscription {
         }
     }
 
-    /** Returns whether the pause after the last anti-entropy request is over, and starts the next pause in either case. */
+    /**
+     * Returns whether the pause after the last anti-entropy request is over, and starts the next pause in either case.
+     */
     boolean admitAntiEntropy(long nowMs) {
         boolean isAdmitted = SyncThreshold.ANTI_ENTROPY_PAUSE_MS.observe(nowMs >= nextAntiEntropyMs);
         nextAntiEntropyMs = nowMs + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value();
@@ -173,12 +193,18 @@ final class RemoteSubscription {
         return phase == Phase.RECONCILED || (since == 0 && !isComplete());
     }
 
-    /** The commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the subscription. */
+    /**
+     * The commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the
+     * subscription.
+     */
     long since() {
         return isReconciling() ? Long.MAX_VALUE : since;
     }
 
-    /** A document that changed after this commit may have left the subscription untracked; {@link Long#MAX_VALUE} if none can have. */
+    /**
+     * A document that changed after this commit may have left the subscription untracked; {@link Long#MAX_VALUE} if
+     * none can have.
+     */
     long departuresUnknownAfter() {
         return phase == Phase.RECONCILED || phase == Phase.LIVE ? Long.MAX_VALUE : since();
     }

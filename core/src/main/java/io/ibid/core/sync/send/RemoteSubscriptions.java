@@ -33,7 +33,10 @@ final class RemoteSubscriptions {
 
     private static final int BYTES_PER_QUOTED_CHAR = 2;
 
-    /** A query this short without arguments is not charged, because the sessions of a whole fleet share it through the {@link QueryCache}. */
+    /**
+     * A query this short without arguments is not charged, because the sessions of a whole fleet share it through the
+     * {@link QueryCache}.
+     */
     private static final int SHARED_CHARS = 256;
 
     private final SendContext context;

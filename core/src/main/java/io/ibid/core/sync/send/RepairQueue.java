@@ -13,11 +13,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Tracks repairs: documents of which the remote peer has sent us an outdated version, for example after an eviction, a purged deletion or
- * a long absence. They are sent back whatever the peer subscribes to. The store keeps each repair until the peer has acknowledged it,
- * because the peer's resume token may have passed the document already, and no scan would find it.
+ * Tracks repairs: documents of which the remote peer has sent us an outdated version, for example after an eviction, a
+ * purged deletion or a long absence. They are sent back whatever the peer subscribes to. The store keeps each repair
+ * until the peer has acknowledged it, because the peer's resume token may have passed the document already, and no scan
+ * would find it.
  *
- * <p>There may be any number of repairs. One batch is in memory, and the next is loaded when the peer has acknowledged it. Loop only.
+ * <p>There may be any number of repairs. One batch is in memory, and the next is loaded when the peer has acknowledged
+ * it. Loop only.
  */
 final class RepairQueue {
     private final Writer writer;
@@ -41,7 +43,10 @@ final class RepairQueue {
         this.remote = remote;
     }
 
-    /** Reads the next batch from the store. Takes the write lock, since no snapshot shows the repairs recorded since the last commit. */
+    /**
+     * Reads the next batch from the store. Takes the write lock, since no snapshot shows the repairs recorded since the
+     * last commit.
+     */
     void load(Consumer<List<DocumentKey>> then) {
         List<DocumentKey> batch = new ArrayList<>();
         isLoading = true;
@@ -70,7 +75,10 @@ final class RepairQueue {
         return isLoading;
     }
 
-    /** Adds the document to the batch. Returns false if the batch is full, in which case a later batch loads the document. */
+    /**
+     * Adds the document to the batch. Returns false if the batch is full, in which case a later batch loads the
+     * document.
+     */
     boolean add(DocumentKey key) {
         if (StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(unsent.size())) {
             return unsent.contains(key);

@@ -11,17 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the positions from which a remote peer asks to resume: a resume token, the checkpoint of an interrupted lane, or the
- * position of a parked subscription. A position is valid if its commit belongs to our history, no tombstone after it was purged, and our
- * filter has not changed. Stateless.
+ * Validates the positions from which a remote peer asks to resume: a resume token, the checkpoint of an interrupted
+ * lane, or the position of a parked subscription. A position is valid if its commit belongs to our history, no
+ * tombstone after it was purged, and our filter has not changed. Stateless.
  */
 final class Resumption {
 
     private Resumption() {}
 
     /**
-     * Returns the RESET that rejects the token; null if the token is valid or there is none. It names collections only if the token covers no
-     * query on them. Otherwise the token's other queries would stay live, and show changes before those that they depend on.
+     * Returns the RESET that rejects the token; null if the token is valid or there is none. It names collections only
+     * if the token covers no query on them. Otherwise the token's other queries would stay live, and show changes
+     * before those that they depend on.
      */
     static Message.@Nullable Reset checkToken(
             Message.Resume resume, List<RemoteSubscription> subscriptions, FilterTags tags, Published snapshot) {
@@ -76,14 +77,19 @@ final class Resumption {
                 && (Ablation.TAGCUT.isOn() || tags.areUnchanged(backfill.tags(), collections));
     }
 
-    /** Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled. */
+    /**
+     * Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled.
+     */
     static boolean mayResumeParked(Message.Position parked, String collection, FilterTags tags, Published snapshot) {
         return parked.commit() != 0
                 && isIntactAfter(parked.commit(), parked.chain(), new TreeSet<>(List.of(collection)), snapshot)
                 && parked.tag() == tags.tagOf(collection);
     }
 
-    /** Whether the commit belongs to our history, and the collections (null: all) still have every tombstone written after it. */
+    /**
+     * Whether the commit belongs to our history, and the collections (null: all) still have every tombstone written
+     * after it.
+     */
     private static boolean isIntactAfter(
             long commit, int chain, @Nullable SortedSet<String> collections, Published snapshot) {
         return commit <= snapshot.commitId()

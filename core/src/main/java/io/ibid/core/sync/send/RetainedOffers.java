@@ -26,15 +26,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers the {@link RetainedDocuments} to one remote peer, on the live lane, and finds out which of them it has. Every CUT waits until all
- * that are retained in its snapshot were offered, so no acknowledgement passes an evicted change unseen.
+ * Offers the {@link RetainedDocuments} to one remote peer, on the live lane, and finds out which of them it has. Every
+ * CUT waits until all that are retained in its snapshot were offered, so no acknowledgement passes an evicted change
+ * unseen.
  *
- * <p>A server accepts everything: it is sent the copies, and its ACK confirms them. Any other peer also acknowledges documents that it drops
- * as unwanted, so only a digest confirms: the peer acknowledges a digest if it has that version, and otherwise states in NEED what it has. It
- * is then sent the copy if it has an older version or subscribes to it, and after the ACK a second digest.
+ * <p>A server accepts everything: it is sent the copies, and its ACK confirms them. Any other peer also acknowledges
+ * documents that it drops as unwanted, so only a digest confirms: the peer acknowledges a digest if it has that
+ * version, and otherwise states in NEED what it has. It is then sent the copy if it has an older version or subscribes
+ * to it, and after the ACK a second digest.
  *
- * <p>A copy is sent only if both this peer's login and the last login of its author may write the document. Of any other copy, a server is
- * only asked whether it has the changes already: by a digest of this store's own events.
+ * <p>A copy is sent only if both this peer's login and the last login of its author may write the document. Of any
+ * other copy, a server is only asked whether it has the changes already: by a digest of this store's own events.
  *
  * <p>The maps hold at most one entry for each retained document. Loop only.
  */
@@ -67,7 +69,10 @@ final class RetainedOffers {
     /** Refused or unsendable in this session. The scan skips these. */
     private final Map<DocumentKey, Offer> refused = new TreeMap<>();
 
-    /** Questions about other users' copies that wait for the next unit. Their refusals must not overflow a REFUSED, which would hold back the present user. */
+    /**
+     * Questions about other users' copies that wait for the next unit. Their refusals must not overflow a REFUSED,
+     * which would hold back the present user.
+     */
     private final List<DocumentKey> postponed = new ArrayList<>();
 
     private long askedBytes;
@@ -78,7 +83,10 @@ final class RetainedOffers {
         /** There may be entries after the position. */
         BEHIND,
         CAUGHT_UP,
-        /** Starts again from the first entry after the next ACK. Not earlier: a document may be needed only a few times in one unit. */
+        /**
+         * Starts again from the first entry after the next ACK. Not earlier: a document may be needed only a few times
+         * in one unit.
+         */
         RESTART_PENDING
     }
 
@@ -321,7 +329,10 @@ final class RetainedOffers {
         return offer != null && !offer.isOfOthers;
     }
 
-    /** Another peer may bring a server the refused changes. The server reports that only for listed documents that this peer may read. */
+    /**
+     * Another peer may bring a server the refused changes. The server reports that only for listed documents that this
+     * peer may read.
+     */
     private void scheduleRetry() {
         long documents = remote.isServer() && !isRetryScheduled ? toRetry().count() : 0;
         if (documents > 0) {

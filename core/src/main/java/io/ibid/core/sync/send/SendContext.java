@@ -61,8 +61,8 @@ record SendContext(
     }
 
     /**
-     * Ends the session if the request stays unanswered. The time on the link does not count: each half of the timeout ends with a round
-     * trip, the first behind the request and the second behind its response.
+     * Ends the session if the request stays unanswered. The time on the link does not count: each half of the timeout
+     * ends with a round trip, the first behind the request and the second behind its response.
      */
     void startRequestTimeout(String request, BooleanSupplier isUnanswered) {
         SyncThreshold timeout = SyncThreshold.REQUEST_TIMEOUT_MS;

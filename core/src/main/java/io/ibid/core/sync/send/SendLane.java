@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the documents that one lane sends, and the base of each delta. It takes the documents of its {@link SendQueue} first, then scans
- * the change index for those that its subscriptions select. Loop only.
+ * Picks the documents that one lane sends, and the base of each delta. It takes the documents of its {@link SendQueue}
+ * first, then scans the change index for those that its subscriptions select. Loop only.
  */
 final class SendLane {
     /** The position of a lane that was not opened yet, from which any rewind succeeds. */
@@ -37,13 +37,19 @@ final class SendLane {
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable SendQueue queue;
 
-    /** While a resumed lane rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
+    /**
+     * While a resumed lane rescans what an earlier session has sent: the checkpoint up to which the remote peer has
+     * staged that.
+     */
     private Message.@Nullable Checkpoint stagedUpTo;
 
     /** Up to here the stream holds all departures. Null until the unit has had a full page of HELD candidates. */
     private Message.@Nullable ScanPosition checked;
 
-    /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
+    /**
+     * Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at
+     * once.
+     */
     private long oldestTombstoneHour;
 
     /** Set from the first step of a backfill that can use indexes, until its scan has passed the shortlist. */
@@ -95,7 +101,10 @@ final class SendLane {
         seek(head, null);
     }
 
-    /** Rescans everything after the commit. That includes documents already taken from the queue, which a scope may have withheld. */
+    /**
+     * Rescans everything after the commit. That includes documents already taken from the queue, which a scope may have
+     * withheld.
+     */
     void rewindTo(long since) {
         if (queue != null) {
             queue.clearSent();
@@ -128,7 +137,9 @@ final class SendLane {
         stream.onResumed();
     }
 
-    /** Starts the subscription's backfill after the commit at which it was reconciled; 0 if the remote peer has nothing. */
+    /**
+     * Starts the subscription's backfill after the commit at which it was reconciled; 0 if the remote peer has nothing.
+     */
     void finishReconciliation(RemoteSubscription subscription, long reconciledAt) {
         subscription.finishReconciliation(reconciledAt);
         // The reconciliation did not cover documents that a scope withheld at that time.
@@ -215,8 +226,9 @@ final class SendLane {
     // ---- sending
 
     /**
-     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows. The scan waits until all subscriptions
-     * are reconciled: before that it could report no checkpoint, would delay the reconciliations, and would have to start again.
+     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows. The scan waits
+     * until all subscriptions are reconciled: before that it could report no checkpoint, would delay the
+     * reconciliations, and would have to start again.
      *
      * @return whether the lane has reached the snapshot's commit, and holds less than a CHUNK of unsent bytes
      */
@@ -238,7 +250,10 @@ final class SendLane {
         stream.sendFullChunks(snapshot);
     }
 
-    /** Whether the lane must wait for credit, for the disk, for a reconciliation, for a HELD response, or for its shortlist. */
+    /**
+     * Whether the lane must wait for credit, for the disk, for a reconciliation, for a HELD response, or for its
+     * shortlist.
+     */
     boolean isBlocked() {
         return !stream.maySend()
                 || (subscriptions.isReconciling() && queuedDocuments() == 0)
@@ -292,7 +307,10 @@ final class SendLane {
         queue().noteSent(key, record.commit());
     }
 
-    /** Advances {@link #checked}, and reports it at the end of a page. The queue must be empty. Returns false while that report must wait. */
+    /**
+     * Advances {@link #checked}, and reports it at the end of a page. The queue must be empty. Returns false while that
+     * report must wait.
+     */
     private boolean checkpointDepartures(Published snapshot) {
         boolean endsPage = candidates.isFull();
         if (!candidates.areSettled() || (!endsPage && checked == null)) {
@@ -341,7 +359,10 @@ final class SendLane {
                 : scanIndex(snapshot, null);
     }
 
-    /** Adds the lane's collections from the position on: the pinned and the shortlisted documents, and the changes of the others. */
+    /**
+     * Adds the lane's collections from the position on: the pinned and the shortlisted documents, and the changes of
+     * the others.
+     */
     private void addSources(LaneScan scan, Published snapshot, @Nullable Shortlist shortlist) {
         SortedSet<String> scanned = subscriptions.scannedCollections();
         if (shortlist != null && scanned != null) {

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open lanes of a sender. The live lane, number 0, carries the complete subscriptions. Each set of subscriptions that is still behind
- * has a backfill lane, so that a long backfill does not delay live changes. A backfill lane ends with the CUT that completes it, and its
- * subscriptions move to the live lane. Loop only.
+ * The open lanes of a sender. The live lane, number 0, carries the complete subscriptions. Each set of subscriptions
+ * that is still behind has a backfill lane, so that a long backfill does not delay live changes. A backfill lane ends
+ * with the CUT that completes it, and its subscriptions move to the live lane. Loop only.
  */
 final class SendLanes {
     private final SendContext context;
@@ -25,7 +25,10 @@ final class SendLanes {
 
     private final SendLane live;
 
-    /** The live lane, then the backfill lanes in the order of their opening. Replaced on change, so callers may iterate freely. */
+    /**
+     * The live lane, then the backfill lanes in the order of their opening. Replaced on change, so callers may iterate
+     * freely.
+     */
     private List<SendLane> all;
 
     SendLanes(SendContext context) {
@@ -73,8 +76,8 @@ final class SendLanes {
     }
 
     /**
-     * Rescans collections that a sync scope withheld until now. Their live subscriptions move to a backfill lane, so that other changes
-     * need not wait. Returns that lane, or null if no subscription has moved.
+     * Rescans collections that a sync scope withheld until now. Their live subscriptions move to a backfill lane, so
+     * that other changes need not wait. Returns that lane, or null if no subscription has moved.
      */
     @Nullable
     SendLane reopen(List<String> collections) {
@@ -127,7 +130,10 @@ final class SendLanes {
         all.forEach(lane -> lane.subscriptions().removeAll(ids));
     }
 
-    /** Records that the remote peer has evicted the document, and sends the document again if a subscription still selects it. */
+    /**
+     * Records that the remote peer has evicted the document, and sends the document again if a subscription still
+     * selects it.
+     */
     void enqueueEvicted(DocumentKey key) {
         context.evictions().add(key);
         for (SendLane lane : all) {
@@ -144,7 +150,10 @@ final class SendLanes {
 
     // ---- state of all lanes
 
-    /** The live lane, then the backfills by how little they have sent. They share one pacing window, and a large one must not starve the rest. */
+    /**
+     * The live lane, then the backfills by how little they have sent. They share one pacing window, and a large one
+     * must not starve the rest.
+     */
     List<SendLane> inTurn() {
         if (!hasBackfill()) {
             return all;
@@ -160,8 +169,8 @@ final class SendLanes {
     }
 
     /**
-     * Whether a CUT may close this lane and the live one. Until a subscription is complete, only a CUT that completes one may: the remote peer
-     * would apply the live lane's documents without those that they depend on.
+     * Whether a CUT may close this lane and the live one. Until a subscription is complete, only a CUT that completes
+     * one may: the remote peer would apply the live lane's documents without those that they depend on.
      */
     boolean mayCut(SendLane lane) {
         return !live.subscriptions().isEmpty()

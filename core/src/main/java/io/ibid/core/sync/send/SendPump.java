@@ -14,15 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to send. Advances the lanes, the live lane first, and closes each unit with a CUT ({@link #closeUnitIfReady}).
+ * Decides when to send. Advances the lanes, the live lane first, and closes each unit with a CUT
+ * ({@link #closeUnitIfReady}).
  *
- * <p>The work is done in steps. A step reads at most one CHUNK's worth of documents for each lane, and then yields the loop. No snapshot
- * is kept between steps: a document that changes behind a lane's position reappears ahead of it in the change index. The step that sends a
- * CUT reads the last documents and the CUT's commit from the same snapshot.
+ * <p>The work is done in steps. A step reads at most one CHUNK's worth of documents for each lane, and then yields the
+ * loop. No snapshot is kept between steps: a document that changes behind a lane's position reappears ahead of it in
+ * the change index. The step that sends a CUT reads the last documents and the CUT's commit from the same snapshot.
  *
- * <p>Nothing is debounced: the first change after a pause leaves at once. While a CUT is unanswered, changes are batched, so a peer with a
- * slow disk gets larger units. When the batch window ends before the answer, they are sent for the peer to stage. Digests are batched
- * even without a CUT in flight, because the peer normally has their changes from another sender. Loop only.
+ * <p>Nothing is debounced: the first change after a pause leaves at once. While a CUT is unanswered, changes are
+ * batched, so a peer with a slow disk gets larger units. When the batch window ends before the answer, they are sent
+ * for the peer to stage. Digests are batched even without a CUT in flight, because the peer normally has their changes
+ * from another sender. Loop only.
  */
 final class SendPump {
     private enum State {
@@ -37,7 +39,9 @@ final class SendPump {
     private enum Heartbeat {
         /** No empty unit is known to wait. */
         NONE,
-        /** An empty unit waits for the keepalive timer, so that its CUT shares a frame with the PING, or replaces it. */
+        /**
+         * An empty unit waits for the keepalive timer, so that its CUT shares a frame with the PING, or replaces it.
+         */
         DEFERRED,
         /** The keepalive timer has fired since. */
         ALLOWED
@@ -183,7 +187,10 @@ final class SendPump {
 
     // ---- one step
 
-    /** The lanes advance only when every commit has been checked for departures, so a CUT never passes an unchecked commit. */
+    /**
+     * The lanes advance only when every commit has been checked for departures, so a CUT never passes an unchecked
+     * commit.
+     */
     private void step() {
         if (departures.isOverrun()) {
             // The next session reads each document once, and finds the departures by HELD.
@@ -210,7 +217,10 @@ final class SendPump {
         }
     }
 
-    /** A large commit can take any number of documents out of a subscription. They are sent as they are found, to bound the memory. */
+    /**
+     * A large commit can take any number of documents out of a subscription. They are sent as they are found, to bound
+     * the memory.
+     */
     private void drainFullQueues(Published snapshot) {
         for (SendLane lane : lanes.withFullQueue()) {
             lane.sendQueued(snapshot);
@@ -267,7 +277,8 @@ final class SendPump {
      *   <li>The live lane has reached the commit.
      *   <li>All retained documents were offered.
      *   <li>The stored repairs are loaded, if the remote peer may have staged some. The CUT would free those.
-     *   <li>The unit does not pass on documents of our own progressive initial sync, which may lack what they depend on.
+     *   <li>The unit does not pass on documents of our own progressive initial sync, which may lack what they depend
+     *       on.
      *   <li>The remote peer has a complete subscription, gets one with this CUT, or has none at all.
      *   <li>The unit has content or completes a subscription, or else its heartbeat is due.
      *   <li>Every entry of the live lane was sent, which takes credit.
@@ -299,7 +310,10 @@ final class SendPump {
         }
     }
 
-    /** Sends a HELD request if a lane needs one, as late as possible so that it covers many documents. Returns whether it did. */
+    /**
+     * Sends a HELD request if a lane needs one, as late as possible so that it covers many documents. Returns whether
+     * it did.
+     */
     private boolean askAboutCandidates(List<SendLane> atHead) {
         for (SendLane lane : lanes.all()) {
             HeldInquiry.Candidates candidates = lane.candidates();
@@ -315,7 +329,10 @@ final class SendPump {
         return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers) && !Ablation.DIRTYCUT.isOn();
     }
 
-    /** Returns the first of these lanes that is a backfill, may end, and has the credit to send its last entries; else null. */
+    /**
+     * Returns the first of these lanes that is a backfill, may end, and has the credit to send its last entries; else
+     * null.
+     */
     private @Nullable SendLane flushOneBackfill(Published snapshot, List<SendLane> atHead) {
         for (SendLane lane : atHead) {
             if (lane != lanes.live() && lanes.mayCut(lane) && lane.stream().flush(snapshot)) {
@@ -346,8 +363,8 @@ final class SendPump {
     }
 
     /**
-     * An empty unit only advances the remote peer's resume token, so it is sent as a delayed heartbeat. Sets the alarm if the heartbeat
-     * is not due yet.
+     * An empty unit only advances the remote peer's resume token, so it is sent as a delayed heartbeat. Sets the alarm
+     * if the heartbeat is not due yet.
      */
     private boolean isHeartbeatDue(long head) {
         if (head == unit.lastCut()) {

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The documents that a lane sends ahead of its scan, and the notes by which the scan avoids useless entries in this unit. Loop only. */
+/**
+ * The documents that a lane sends ahead of its scan, and the notes by which the scan avoids useless entries in this
+ * unit. Loop only.
+ */
 final class SendQueue {
     /** A document and the reason to send it. The kinds are sent in the order of their declaration. */
     sealed interface Item {
@@ -17,13 +20,18 @@ final class SendQueue {
     /** The remote peer has stated which version it has, in NEED for example. */
     record Needed(DocumentKey key, VersionVector vector) implements Item {}
 
-    /** The document was set aside. The remote peer is asked whether it still lacks the document and would accept it now. */
+    /**
+     * The document was set aside. The remote peer is asked whether it still lacks the document and would accept it now.
+     */
     record Retry(DocumentKey key) implements Item {}
 
     /** The remote peer has evicted the document. It is sent whole if a subscription selects it. */
     record Evicted(DocumentKey key) implements Item {}
 
-    /** The remote peer may hold an outdated copy: the document has left a subscription, or needs a repair. Sent even if not selected. */
+    /**
+     * The remote peer may hold an outdated copy: the document has left a subscription, or needs a repair. Sent even if
+     * not selected.
+     */
     record Stale(DocumentKey key) implements Item {}
 
     private final LinkedHashMap<DocumentKey, Item> needed = new LinkedHashMap<>();
@@ -34,7 +42,9 @@ final class SendQueue {
     /** The documents that have entered the lane's subscriptions since the last CUT. */
     private final TreeSet<DocumentKey> arrivals = new TreeSet<>();
 
-    /** The queued and the large documents that were sent since the last CUT, each with the commit of the version sent. */
+    /**
+     * The queued and the large documents that were sent since the last CUT, each with the commit of the version sent.
+     */
     private final TreeMap<DocumentKey, Long> sent = new TreeMap<>();
 
     void add(Item item) {
@@ -77,7 +87,10 @@ final class SendQueue {
         }
     }
 
-    /** True for all documents once there are too many arrivals to track: sending them whole costs less than rounds of NEED. */
+    /**
+     * True for all documents once there are too many arrivals to track: sending them whole costs less than rounds of
+     * NEED.
+     */
     boolean mayHaveArrived(DocumentKey key) {
         return hasTooManyArrivals() || arrivals.contains(key);
     }

@@ -29,9 +29,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender's half of reconciliation, which finds the documents of a subscription that the remote peer lacks. The peer opens one for each
- * subscription without a known position, and for complete subscriptions as anti-entropy. One runs at a time. Loop only; the scans run off
- * the loop.
+ * The sender's half of reconciliation, which finds the documents of a subscription that the remote peer lacks. The peer
+ * opens one for each subscription without a known position, and for complete subscriptions as anti-entropy. One runs at
+ * a time. Loop only; the scans run off the loop.
  *
  * <pre>
  * remote peer            sender                     phase afterwards
@@ -51,7 +51,10 @@ final class SendReconciliation {
         FINGERPRINTING,
         COMPARING_RANGES,
         COLLECTING_WANTS,
-        /** A scan finds the wanted documents by their hashes. The remote peer is done, and may open its next reconciliations. */
+        /**
+         * A scan finds the wanted documents by their hashes. The remote peer is done, and may open its next
+         * reconciliations.
+         */
         LOOKING_UP;
 
         @Override
@@ -108,7 +111,10 @@ final class SendReconciliation {
     /** A timer or scan whose run is no longer the current one does nothing. */
     private @Nullable Run current;
 
-    /** The fingerprints of the OPENs that wait for the current run, by subscription id. Empty between events if no run is current. */
+    /**
+     * The fingerprints of the OPENs that wait for the current run, by subscription id. Empty between events if no run
+     * is current.
+     */
     private final NavigableMap<Long, Fingerprint> queuedOpens = new TreeMap<>();
 
     SendReconciliation(SendContext context, RemoteSubscriptions subscriptions, SendLanes lanes, SendPump pump) {
@@ -214,8 +220,9 @@ final class SendReconciliation {
     }
 
     /**
-     * Both directions of a session often reconcile the same documents. Finishes the run if our receiver's fingerprint of them equals the
-     * remote peer's, or restarts the run after the receiver's scan if that is in progress. Returns false if the run needs its own scan.
+     * Both directions of a session often reconcile the same documents. Finishes the run if our receiver's fingerprint
+     * of them equals the remote peer's, or restarts the run after the receiver's scan if that is in progress. Returns
+     * false if the run needs its own scan.
      */
     private boolean reuseReceiversScan(Run run, Fingerprint theirs) {
         if (theirs.equals(context.key().fingerprint(run.selection, run.commit))) {
@@ -312,7 +319,10 @@ final class SendReconciliation {
 
     // ---- finishing
 
-    /** Treats the remote peer as having nothing. A backfill then sends all that the subscription selects; anti-entropy sends nothing. */
+    /**
+     * Treats the remote peer as having nothing. A backfill then sends all that the subscription selects; anti-entropy
+     * sends nothing.
+     */
     private void finishWithoutComparing(RemoteSubscription subscription) {
         finish(subscription, 0, List.of());
     }
@@ -346,7 +356,10 @@ final class SendReconciliation {
         context.startRequestTimeout("RECON", () -> current == run && run.receivedMessages == received);
     }
 
-    /** Does the work off the loop. Back on the loop it always calls {@code release}, and then continues the run with the result. */
+    /**
+     * Does the work off the loop. Back on the loop it always calls {@code release}, and then continues the run with the
+     * result.
+     */
     private <T> void offload(Run run, Supplier<T> work, Runnable release, Consumer<T> then) {
         AtomicReference<T> result = new AtomicReference<>();
         context.env().offload().run(() -> result.set(work.get()), failure -> {

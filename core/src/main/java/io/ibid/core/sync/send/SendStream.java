@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * The byte stream of one lane. Checks each document against our sync scopes and the remote peer's permissions, encodes its entry, and
- * sends the bytes in CHUNKs under the peer's flow control. Credit and sequence numbers count for the whole session, so the stream outlives
- * a backfill. Loop only.
+ * The byte stream of one lane. Checks each document against our sync scopes and the remote peer's permissions, encodes
+ * its entry, and sends the bytes in CHUNKs under the peer's flow control. Credit and sequence numbers count for the
+ * whole session, so the stream outlives a backfill. Loop only.
  */
 final class SendStream {
     private static final Logger log = Logs.of(SendStream.class);
@@ -60,8 +60,8 @@ final class SendStream {
     private long documentsSinceCut;
     private long bytesSinceCut;
     /**
-     * Whether the live lane is paced from its first byte until its first CUT. That is so unless the last session has delivered everything,
-     * since this link may not last for one large frame.
+     * Whether the live lane is paced from its first byte until its first CUT. That is so unless the last session has
+     * delivered everything, since this link may not last for one large frame.
      */
     private boolean isCatchingUp;
 
@@ -160,9 +160,9 @@ final class SendStream {
     }
 
     /**
-     * A receiver ignores the forbidden deletion of a document that it lacks, although a neighbour may bring that document later. So a wider login
-     * sends the tombstone again. And the deletion of a document that may exist elsewhere must stay undelivered, so its digest follows, which a
-     * server does refuse.
+     * A receiver ignores the forbidden deletion of a document that it lacks, although a neighbour may bring that
+     * document later. So a wider login sends the tombstone again. And the deletion of a document that may exist
+     * elsewhere must stay undelivered, so its digest follows, which a server does refuse.
      */
     private void onForbiddenDeletion(Record tombstone) {
         context.tags().include(tombstone.key().collection());
@@ -210,7 +210,10 @@ final class SendStream {
         return true;
     }
 
-    /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
+    /**
+     * Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and
+     * returns false.
+     */
     boolean write(Record record, Known base, boolean isDigest) {
         return write(record, base, isDigest, Handover.UNSIGNED);
     }
@@ -284,8 +287,8 @@ final class SendStream {
     // ---- checkpoints
 
     /**
-     * Records that the stream holds all that the scan must send up to this document of the commit. The CHUNK that sends the last of those
-     * bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
+     * Records that the stream holds all that the scan must send up to this document of the commit. The CHUNK that sends
+     * the last of those bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
     void checkpoint(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {
         if (!isLive() || context.remote().resumesTransfers()) {
@@ -312,7 +315,10 @@ final class SendStream {
         return isCatchingUp && context.remote().resumesTransfers();
     }
 
-    /** The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a CUT. */
+    /**
+     * The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a
+     * CUT.
+     */
     void onResumed() {
         sentChunks++;
         documentsSinceCut++;
@@ -378,7 +384,9 @@ final class SendStream {
         return buffer.isEmpty();
     }
 
-    /** Whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that is sent. */
+    /**
+     * Whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that is sent.
+     */
     boolean isFull() {
         return buffer.hasReference() || buffer.sendableBytes() >= chunkBytes;
     }
@@ -389,7 +397,10 @@ final class SendStream {
         }
     }
 
-    /** Sends all unsent bytes. Returns false if a CUT must still wait, for credit, for pacing, or for the list of set-aside documents to be saved. */
+    /**
+     * Sends all unsent bytes. Returns false if a CUT must still wait, for credit, for pacing, or for the list of
+     * set-aside documents to be saved.
+     */
     boolean flush(Published snapshot) {
         buffer.releaseHeld();
         while (!isFlushed() && maySend()) {

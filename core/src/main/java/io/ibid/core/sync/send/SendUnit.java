@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The cycle of a session's units, from CUT to ACK, and the commits that the cycle has reached. At most one CUT is unanswered. Loop only.
+ * The cycle of a session's units, from CUT to ACK, and the commits that the cycle has reached. At most one CUT is
+ * unanswered. Loop only.
  *
  * <pre>
  *          CUT                     NEED
@@ -21,7 +22,10 @@ import java.util.TreeMap;
  */
 final class SendUnit {
     private static final long DIGEST_WINDOW_MS = 100;
-    /** Bounds {@link #needsByDocument}, since the true number is unknown. The responses stay staged, so a session that reaches it has made progress. */
+    /**
+     * Bounds {@link #needsByDocument}, since the true number is unknown. The responses stay staged, so a session that
+     * reaches it has made progress.
+     */
     private static final long RESUMED_ENTRIES_MAX = 100_000;
 
     private enum Phase implements CheckedPhase<Phase> {
@@ -192,7 +196,10 @@ final class SendUnit {
         return acknowledged;
     }
 
-    /** The commit up to which the remote peer has everything: what it has acknowledged, and later commits that came from it. */
+    /**
+     * The commit up to which the remote peer has everything: what it has acknowledged, and later commits that came from
+     * it.
+     */
     long syncedUpTo() {
         if (closesBackfill) {
             return 0;
@@ -205,12 +212,18 @@ final class SendUnit {
         return isAwaitingAnswer() ? lastCutAtMs + windowMs - nowMs : 0;
     }
 
-    /** How much longer a lazy live lane collects digests, so that many share one CUT and one ACK. A response to NEED does not wait. */
+    /**
+     * How much longer a lazy live lane collects digests, so that many share one CUT and one ACK. A response to NEED
+     * does not wait.
+     */
     long digestDelayMs(long nowMs) {
         return phase == Phase.RESENDING ? 0 : lastCutAtMs + DIGEST_WINDOW_MS - nowMs;
     }
 
-    /** How much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came from the remote peer. */
+    /**
+     * How much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came from the
+     * remote peer.
+     */
     long heartbeatDelayMs(long nowMs) {
         SyncThreshold delay = lastNews > lastCut ? SyncThreshold.EMPTY_UNIT_MS : SyncThreshold.OWN_EMPTY_UNIT_MS;
         return delay.isReachedBy(nowMs - lastCutAtMs) ? 0 : lastCutAtMs + delay.value() - nowMs;

@@ -29,11 +29,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending direction of one session. Handles the remote peer's messages and our own commits, and opens lanes; {@link SendPump} does the
- * sending. The {@linkplain io.ibid.core.sync.send package description} gives an overview.
+ * The sending direction of one session. Handles the remote peer's messages and our own commits, and opens lanes;
+ * {@link SendPump} does the sending. The {@linkplain io.ibid.core.sync.send package description} gives an overview.
  *
- * <p>The sender does not know which version of a document the remote peer has. It guesses the base of each delta from the commit up to
- * which the peer has everything. The peer detects a wrong guess by the delta's floor, and answers with NEED.
+ * <p>The sender does not know which version of a document the remote peer has. It guesses the base of each delta from
+ * the commit up to which the peer has everything. The peer detects a wrong guess by the delta's floor, and answers with
+ * NEED.
  *
  * <p>The sender reads only published snapshots, so it never sends a change that a power cut could undo. Loop only.
  */
@@ -41,7 +42,10 @@ public final class Sender {
     private enum Phase implements CheckedPhase<Phase> {
         /** Only SUBS, REFUSED, STAGED and RESUME are legal. */
         AWAITING_RESUME,
-        /** RESUME has arrived. Nothing is streamed until the units from this peer's earlier sessions have committed here. */
+        /**
+         * RESUME has arrived. Nothing is streamed until the units from this peer's earlier sessions have committed
+         * here.
+         */
         RESUMING,
         STREAMING,
         CLOSED,
@@ -139,7 +143,10 @@ public final class Sender {
         }
     }
 
-    /** Stops sending. Nothing is saved, not even of an unfinished backfill: the remote peer's next RESUME states where to continue. */
+    /**
+     * Stops sending. Nothing is saved, not even of an unfinished backfill: the remote peer's next RESUME states where
+     * to continue.
+     */
     public void close() {
         if (phase != Phase.CLOSED && phase != Phase.CLOSED_BEFORE_RESUME) {
             transitionTo(isResumed() ? Phase.CLOSED : Phase.CLOSED_BEFORE_RESUME);
@@ -225,8 +232,8 @@ public final class Sender {
     }
 
     /**
-     * Puts the subscriptions that the resume token covers on the live lane. Sends RESET and returns false if the token is invalid, wholly or
-     * in part.
+     * Puts the subscriptions that the resume token covers on the live lane. Sends RESET and returns false if the token
+     * is invalid, wholly or in part.
      */
     private boolean applyToken(Message.Resume resume, Published snapshot) {
         Message.Reset reset = Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot);
@@ -256,13 +263,18 @@ public final class Sender {
         return reset == null;
     }
 
-    /** Whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes before that subscription. */
+    /**
+     * Whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes before
+     * that subscription.
+     */
     private boolean repeatsCompleteQuery(Message.Resume resume) {
         return subscriptions.withoutLane().stream()
                 .anyMatch(subscription -> resume.queries().contains(subscription.id()));
     }
 
-    /** Opens the live lane at the checkpoint that the remote peer offers for it. Returns false if there is no valid one. */
+    /**
+     * Opens the live lane at the checkpoint that the remote peer offers for it. Returns false if there is no valid one.
+     */
     private boolean resumeLiveLane(Message.Resume resume, Published snapshot) {
         SendLane live = lanes.live();
         for (Message.BackfillOffer offer : resume.backfills()) {
@@ -278,8 +290,9 @@ public final class Sender {
     }
 
     /**
-     * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the remote peer offers.
-     * The subscriptions of a backfill that cannot be resumed stay without a lane, and start like new ones.
+     * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the
+     * remote peer offers. The subscriptions of a backfill that cannot be resumed stay without a lane, and start like
+     * new ones.
      */
     private void resumeBackfills(List<Message.BackfillOffer> offered, Published snapshot) {
         for (int i = 0; i < offered.size(); i++) {
@@ -310,8 +323,9 @@ public final class Sender {
     }
 
     /**
-     * Whether this side can name all evictions that an interrupted lane may contain. The remote peer would never send back one that
-     * is left out. A server with a resume token resumes regardless, since its devices rely on that over bad links, and reconciles afterwards.
+     * Whether this side can name all evictions that an interrupted lane may contain. The remote peer would never send
+     * back one that is left out. A server with a resume token resumes regardless, since its devices rely on that over
+     * bad links, and reconciles afterwards.
      */
     private boolean canReportEvictions(Published snapshot) {
         return !hasTooManyEvictions(snapshot)
@@ -326,7 +340,10 @@ public final class Sender {
         return resumedDespiteEvictions != ResumedDespiteEvictions.NONE;
     }
 
-    /** Whether the remote peer has applied all lanes that were {@linkplain #hasResumedDespiteEvictions resumed despite evictions}. */
+    /**
+     * Whether the remote peer has applied all lanes that were
+     * {@linkplain #hasResumedDespiteEvictions resumed despite evictions}.
+     */
     public boolean hasDeliveredResumedLanes() {
         return resumedDespiteEvictions == ResumedDespiteEvictions.DELIVERED;
     }
@@ -339,7 +356,10 @@ public final class Sender {
         openLane(lane, snapshot);
     }
 
-    /** Rescans the collections whose sync scope has opened. Returns the backfill lane that must be opened for them, if any. */
+    /**
+     * Rescans the collections whose sync scope has opened. Returns the backfill lane that must be opened for them, if
+     * any.
+     */
     private @Nullable SendLane reopenCollections() {
         List<String> opened = context.tags().takeOpenedCollections();
         return Ablation.NOTAG.isOn() ? null : lanes.reopen(opened);
@@ -490,8 +510,9 @@ public final class Sender {
     }
 
     /**
-     * Whether, until its next event, the sender may {@linkplain #skipTo skip} the commits that do not {@linkplain #isConcernedBy concern} it.
-     * An empty store's first commit is never skipped, since the remote peer may be waiting for its first resume token.
+     * Whether, until its next event, the sender may {@linkplain #skipTo skip} the commits that do not
+     * {@linkplain #isConcernedBy concern} it. An empty store's first commit is never skipped, since the remote peer may
+     * be waiting for its first resume token.
      */
     public boolean maySkipCommits() {
         return !subscriptions.hasWildcard() && context.setAside().isEmpty() && (!isResumed() || unit.head() > 0);
@@ -507,7 +528,10 @@ public final class Sender {
         return phase == Phase.STREAMING && maySkipCommits() && pump.isCaughtUp();
     }
 
-    /** Whether the commit evicts, comes from the remote peer, or changes a readable document that is selected before or after it. */
+    /**
+     * Whether the commit evicts, comes from the remote peer, or changes a readable document that is selected before or
+     * after it.
+     */
     public boolean isConcernedBy(Commit commit) {
         if (commit.evicts() || remote.storeId().equals(commit.origin())) {
             return true;
@@ -528,7 +552,10 @@ public final class Sender {
         return context.mayRead(key);
     }
 
-    /** Learns of the commits up to this one, none of which may concern it. A sender that is caught up passes them without reading them. */
+    /**
+     * Learns of the commits up to this one, none of which may concern it. A sender that is caught up passes them
+     * without reading them.
+     */
     public void skipTo(long commit, List<SkippedDocuments> documents) {
         if (isResumed() && commit > unit.head()) {
             if (isCaughtUp()) {
@@ -547,7 +574,10 @@ public final class Sender {
         return wasAnswered && unit.isAwaitingAnswer();
     }
 
-    /** Handles a change of our sync scopes. A scope that closes applies from the next CHUNK. One that opens causes a rescan. */
+    /**
+     * Handles a change of our sync scopes. A scope that closes applies from the next CHUNK. One that opens causes a
+     * rescan.
+     */
     public void onFilterChanged() {
         if (!isResumed()) {
             return;
@@ -581,7 +611,10 @@ public final class Sender {
         }
     }
 
-    /** Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that version. */
+    /**
+     * Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that
+     * version.
+     */
     public void enqueueRepairs(List<Message.NeededDocument> outdated) {
         if (!isResumed() || outdated.isEmpty() || Ablation.NOECHO.isOn()) {
             return;
@@ -597,8 +630,8 @@ public final class Sender {
     }
 
     /**
-     * Sends documents that a reconciliation found only here, whatever the remote peer subscribes to. The peer may have purged their
-     * tombstones, and a third peer that still has those can then delete the documents again.
+     * Sends documents that a reconciliation found only here, whatever the remote peer subscribes to. The peer may have
+     * purged their tombstones, and a third peer that still has those can then delete the documents again.
      */
     public void enqueueSurplus(List<DocumentKey> surplus) {
         List<DocumentKey> documents;
@@ -645,14 +678,17 @@ public final class Sender {
 
     // ---- the remote peer's progress
 
-    /** The commit up to which the remote peer has all that it subscribes to. 0 during a backfill, which may send documents of any commit. */
+    /**
+     * The commit up to which the remote peer has all that it subscribes to. 0 during a backfill, which may send
+     * documents of any commit.
+     */
     private long syncedUpTo() {
         return lanes.hasBackfill() ? 0 : unit.syncedUpTo();
     }
 
     /**
-     * The commit up to which the remote peer has all that it may read; -1 while a reopened collection is sent again. Unlimited before
-     * RESUME, because the peer's position is checked when it resumes.
+     * The commit up to which the remote peer has all that it may read; -1 while a reopened collection is sent again.
+     * Unlimited before RESUME, because the peer's position is checked when it resumes.
      */
     public long deliveredUpTo() {
         if (!isResumed()) {
@@ -686,7 +722,10 @@ public final class Sender {
 
     // ---- status
 
-    /** What the remote peer's application subscribes to. Empty for a server, which subscribes to everything without a query. */
+    /**
+     * What the remote peer's application subscribes to. Empty for a server, which subscribes to everything without a
+     * query.
+     */
     public List<SubscriptionQuery> queries() {
         return subscriptions.queries();
     }
@@ -720,7 +759,10 @@ public final class Sender {
         return context.statistics();
     }
 
-    /** For example {@code STREAMING unit=OPEN cut=41 acked=41 head=42 lanes=[0: at=41 queued=0 credit=65000] subscriptions={LIVE=2}}. */
+    /**
+     * For example {@code STREAMING unit=OPEN cut=41 acked=41 head=42 lanes=[0: at=41 queued=0 credit=65000]
+     * subscriptions={LIVE=2}}.
+     */
     @Override
     public String toString() {
         return phase + " " + unit + " lanes=" + lanes.all() + " subscriptions=" + subscriptions;

@@ -111,7 +111,10 @@ public final class SenderStatistics {
         return withheldBySubscription;
     }
 
-    /** The documents withheld by scope or permission, by collection. A gap may delay documents that depend on it, but corrupts none. */
+    /**
+     * The documents withheld by scope or permission, by collection. A gap may delay documents that depend on it, but
+     * corrupts none.
+     */
     public SortedMap<String, Long> gaps() {
         SortedMap<String, Long> gaps = new TreeMap<>();
         withheldByCollection.forEach(

@@ -46,7 +46,10 @@ final class ChannelMultiplexer {
         }
     }
 
-    /** @throws ProtocolException when the frame is too large, belongs to no open channel, or violates its channel's protocol */
+    /**
+     * @throws ProtocolException when the frame is too large, belongs to no open channel, or violates its channel's
+     *     protocol
+     */
     void received(byte[] frame) {
         if (SyncThreshold.FRAME_BYTES.isExceededBy(frame.length)) {
             throw new ProtocolException(

@@ -21,20 +21,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Passes each commit to the sessions that it concerns, so that a write costs the same however many other devices are connected.
+ * Passes each commit to the sessions that it concerns, so that a write costs the same however many other devices are
+ * connected.
  *
- * <p>A session is <i>active</i> or <i>dormant</i>. An active one gets every commit. In a crowded database, a session becomes dormant
- * between its events, even while it has work in flight, and its subscriptions enter the {@link SubscriptionIndex}. It becomes active again before any of its own events,
- * and before a commit that
+ * <p>A session is <i>active</i> or <i>dormant</i>. An active one gets every commit. In a crowded database, a session
+ * becomes dormant between its events, even while it has work in flight, and its subscriptions enter the
+ * {@link SubscriptionIndex}. It becomes active again before any of its own events, and before a commit that
  *
  * <ul>
- *   <li>changes a document that its remote peer may read, and that one of its subscriptions selects before or after the change;
+ *   <li>changes a document that its remote peer may read, and that one of its subscriptions selects before or after the
+ *       change;
  *   <li>comes from its remote peer, which may need repairs;
  *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one turn of the loop.
  * </ul>
  *
- * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught up it skips them at once. Its
- * keepalive timer is an event too, and sends the CUT that advances the remote peer's resume token. Loop only.
+ * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught
+ * up it skips them at once. Its keepalive timer is an event too, and sends the CUT that advances the remote peer's
+ * resume token. Loop only.
  */
 public final class CommitDispatcher {
     private static final Logger log = Logs.of(CommitDispatcher.class);

@@ -21,7 +21,10 @@ import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Builds our HELLO and validates the remote peer's. Whether a valid peer is admitted is for {@link SessionHost#onHello} to decide. Loop only. */
+/**
+ * Builds our HELLO and validates the remote peer's. Whether a valid peer is admitted is for {@link SessionHost#onHello}
+ * to decide. Loop only.
+ */
 final class Handshake {
     private static final Logger log = Logs.of(Handshake.class);
 
@@ -131,8 +134,9 @@ final class Handshake {
     }
 
     /**
-     * Returns the remote peer with its new grant, or null if that needs a new session. The user and the rights must be the same, since both
-     * directions rely on them. The login must be a later one: then no known revocation covers it, and each RENEW costs its sender a login.
+     * Returns the remote peer with its new grant, or null if that needs a new session. The user and the rights must be
+     * the same, since both directions rely on them. The login must be a later one: then no known revocation covers it,
+     * and each RENEW costs its sender a login.
      *
      * @throws ProtocolException if the credential is unacceptable
      */
@@ -171,7 +175,10 @@ final class Handshake {
         return remoteClockOffsetMs == null ? 0 : remoteClockOffsetMs + clock.monotonicMs() - clock.wallMs();
     }
 
-    /** Records the remote peer's clock, and warns of a large skew: writes of the peer that is ahead win over later writes of the other. */
+    /**
+     * Records the remote peer's clock, and warns of a large skew: writes of the peer that is ahead win over later
+     * writes of the other.
+     */
     void compareClocks(Message.Hello hello, RemotePeer remote) {
         host.progress(remote).observeClock(HybridClock.milliseconds(hello.hlc()));
         long aheadMs = remoteClockAheadMs();

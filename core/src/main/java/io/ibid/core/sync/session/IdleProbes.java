@@ -3,8 +3,9 @@ package io.ibid.core.sync.session;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * The probes of an idle link while one of its peers runs in the background profile. They follow a tick that all links of a peer share. The
- * link is dead only when a probe goes unanswered, so the peers need not agree on any time. Loop only.
+ * The probes of an idle link while one of its peers runs in the background profile. They follow a tick that all links
+ * of a peer share. The link is dead only when a probe goes unanswered, so the peers need not agree on any time. Loop
+ * only.
  */
 final class IdleProbes {
 

@@ -6,9 +6,9 @@ import io.ibid.core.sync.wire.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between the sessions of a database and their connections and writer, so that the simulator can inject faults without a branch
- * in the protocol's code. It sees decoded messages, because frames depend on the dictionaries of the frames before them. Production runs
- * with {@link #NONE}. Loop only.
+ * Stands between the sessions of a database and their connections and writer, so that the simulator can inject faults
+ * without a branch in the protocol's code. It sees decoded messages, because frames depend on the dictionaries of the
+ * frames before them. Production runs with {@link #NONE}. Loop only.
  */
 public interface Interceptor {
     Interceptor NONE = new Interceptor() {};
@@ -18,7 +18,9 @@ public interface Interceptor {
         return message;
     }
 
-    /** Returns the message that the session sends in place of this one, or null to drop it. A CHUNK must pass unchanged. */
+    /**
+     * Returns the message that the session sends in place of this one, or null to drop it. A CHUNK must pass unchanged.
+     */
     default @Nullable Message outbound(SessionContext session, Message message) {
         return message;
     }

@@ -8,9 +8,9 @@ import io.ibid.core.threshold.TransportThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. They follow the link's
- * {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline. While either peer runs in the
- * background profile, {@link IdleProbes} take over whenever the link is idle. Loop only.
+ * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline.
+ * They follow the link's {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline.
+ * While either peer runs in the background profile, {@link IdleProbes} take over whenever the link is idle. Loop only.
  */
 final class Keepalive {
     sealed interface Verdict {}
@@ -39,7 +39,9 @@ final class Keepalive {
     private long lastSentMs;
     private long lastPingMs;
 
-    /** The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead. */
+    /**
+     * The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead.
+     */
     private int factor = 1;
 
     /** What has crossed the link since the last check, apart from PINGs. */
@@ -123,12 +125,17 @@ final class Keepalive {
         return isLonger;
     }
 
-    /** Whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the stretch, and hears nothing else. */
+    /**
+     * Whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the stretch, and
+     * hears nothing else.
+     */
     boolean owesPing(long nowMs) {
         return factor > 1 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(nowMs - lastSentMs));
     }
 
-    /** Called for each SUBS: on a slow link, several large ones can take longer than the timeout before RESUME follows. */
+    /**
+     * Called for each SUBS: on a slow link, several large ones can take longer than the timeout before RESUME follows.
+     */
     void restartHandshakeTimeout(long nowMs) {
         handshakeStartMs = nowMs;
         bytesBeforeHandshake = link.inflow().bytes();
@@ -137,8 +144,9 @@ final class Keepalive {
     /**
      * The caller must send a PING, or another message that demands a response, if the verdict needs one.
      *
-     * @param isCrowded whether this peer has many sessions. It then probes a little early, so that the remote peer's PING never crosses its
-     *     own, and checks many links at the same moment, so that its threads wake once for all of them
+     * @param isCrowded whether this peer has many sessions. It then probes a little early, so that the remote peer's
+     *     PING never crosses its own, and checks many links at the same moment, so that its threads wake once for all
+     *     of them
      */
     Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded) {
         Inflow inflow = link.inflow();
@@ -190,7 +198,10 @@ final class Keepalive {
         return idle;
     }
 
-    /** The remote peer is a stranger until its HELLO, so the extension is bounded. Its RESUME also waits for our own HELLO to cross. */
+    /**
+     * The remote peer is a stranger until its HELLO, so the extension is bounded. Its RESUME also waits for our own
+     * HELLO to cross.
+     */
     private @Nullable HandshakeTimeout checkHandshake(long nowMs, boolean hasHello, Inflow inflow) {
         SyncThreshold timeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;
         long elapsedMs = nowMs - handshakeStartMs;

@@ -11,13 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paces the bulk data of one link, which is backfills, attachments and large units of the live lane, so that a small change or an ACK never
- * waits long behind it. Loop only.
+ * Paces the bulk data of one link, which is backfills, attachments and large units of the live lane, so that a small
+ * change or an ACK never waits long behind it. Loop only.
  *
- * <p>The link's own queue says little, because socket buffers, proxies and radios hide seconds of data. So the pacer keeps a congestion
- * window from end to end. It follows bulk data with PINGs, called probes. The response to a probe shows that the data before it has arrived,
- * and by how much the round trip exceeds that of the empty link. The window is sized to keep this queueing delay at a target, as in TCP
- * Vegas. Only probes change the window, so an idle link keeps it.
+ * <p>The link's own queue says little, because socket buffers, proxies and radios hide seconds of data. So the pacer
+ * keeps a congestion window from end to end. It follows bulk data with PINGs, called probes. The response to a probe
+ * shows that the data before it has arrived, and by how much the round trip exceeds that of the empty link. The window
+ * is sized to keep this queueing delay at a target, as in TCP Vegas. Only probes change the window, so an idle link
+ * keeps it.
  */
 final class Pacer {
     private static final long INITIAL_WINDOW_BYTES = 4 << 10;
@@ -27,15 +28,18 @@ final class Pacer {
     private static final int MIN_PIECE_BYTES = 1_440;
 
     /**
-     * The live lane may have so many windows in flight. It then finds capacity while other data fills the window, and a late response does not
-     * leave the link idle. No change can overtake it, so a shorter queue would gain little.
+     * The live lane may have so many windows in flight. It then finds capacity while other data fills the window, and a
+     * late response does not leave the link idle. No change can overtake it, so a shorter queue would gain little.
      */
     private static final int LIVE_WINDOWS = 4;
 
     private static final int PROBES_PER_WINDOW = 4;
     private static final long MAX_PROBE_DISTANCE_BYTES = 256 << 10;
 
-    /** A queueing delay below this fraction of the target shows no bottleneck yet, and the window grows by {@link #FAST_GROWTH}. */
+    /**
+     * A queueing delay below this fraction of the target shows no bottleneck yet, and the window grows by
+     * {@link #FAST_GROWTH}.
+     */
     private static final int NEGLIGIBLE_DELAY_DIVISOR = 8;
 
     private static final int FAST_GROWTH = 4;
@@ -46,7 +50,10 @@ final class Pacer {
         STARTING,
         /** Bulk data waits until the link is empty, so that the base round trip can be measured. */
         DRAINING,
-        /** Bulk data waits for the response to that measurement. Only a radio needs this: it packs a probe with the data behind it. */
+        /**
+         * Bulk data waits for the response to that measurement. Only a radio needs this: it packs a probe with the data
+         * behind it.
+         */
         MEASURING,
         PACING;
 
@@ -72,7 +79,10 @@ final class Pacer {
 
     private final Clock clock;
 
-    /** A radio's route never grows, and a late response mostly waited for the other direction. So its base never rises, nor its window leaps. */
+    /**
+     * A radio's route never grows, and a late response mostly waited for the other direction. So its base never rises,
+     * nor its window leaps.
+     */
     private final boolean isRadio;
 
     private final Consumer<Message> out;
@@ -155,7 +165,10 @@ final class Pacer {
         return liveAllowance() > 0;
     }
 
-    /** The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the target delay. */
+    /**
+     * The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the
+     * target delay.
+     */
     private void resize(long bytes, long roundTripMs, long nowMs) {
         if (bytes == 0) {
             return;
@@ -188,7 +201,10 @@ final class Pacer {
         }
     }
 
-    /** Sends a probe over the empty link. It can only lower the base from the last round trip, so a stall does not distort it much. */
+    /**
+     * Sends a probe over the empty link. It can only lower the base from the last round trip, so a stall does not
+     * distort it much.
+     */
     private void measureBase(long lastRoundTripMs, long nowMs) {
         baseMs = isRadio && baseMs > 0 ? baseMs : lastRoundTripMs;
         baseMeasuredAtMs = nowMs;

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The state machine of one link to a remote peer: frames, timers and commits go in, and frames come out. After the {@link Handshake} it
- * dispatches each message to its {@link Sender} or its {@link Receiver}.
+ * The state machine of one link to a remote peer: frames, timers and commits go in, and frames come out. After the
+ * {@link Handshake} it dispatches each message to its {@link Sender} or its {@link Receiver}.
  *
  * <p>A remote peer that breaks the protocol gets an ERROR that names the violation, and the link is closed. Loop only.
  */
@@ -55,8 +55,8 @@ public final class Session implements Link.Handler, SessionContext {
         /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
         HANDSHAKE,
         /**
-         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until a message of the remote peer shows
-         * that it has admitted this link too.
+         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until a
+         * message of the remote peer shows that it has admitted this link too.
          */
         PROBATION,
         /** The remote peer is admitted, and both directions run. */
@@ -94,7 +94,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     private LinkTerms remoteTerms = LinkTerms.NONE;
 
-    /** Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant. */
+    /**
+     * Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant.
+     */
     private volatile @Nullable RemotePeer remote;
 
     /** Set on entering OPEN, and kept after the end for the owner's accounting. */
@@ -108,7 +110,10 @@ public final class Session implements Link.Handler, SessionContext {
 
     private Timers.@Nullable Timer tickTimer;
 
-    /** Whether a side channel has sent, or a sender has seen queued bytes. Otherwise an empty queue is not worth a task of the loop. */
+    /**
+     * Whether a side channel has sent, or a sender has seen queued bytes. Otherwise an empty queue is not worth a task
+     * of the loop.
+     */
     private volatile boolean awaitsDrain;
 
     /** Starts the handshake by sending HELLO. */
@@ -287,8 +292,9 @@ public final class Session implements Link.Handler, SessionContext {
     // ---- incoming messages
 
     /**
-     * A message from the remote peer's receiver goes to our sender, and the reverse. Each direction checks whether its phase allows the
-     * message. {@link FrameReader} has already rejected a second HELLO, and anything but PING and ERROR before the first.
+     * A message from the remote peer's receiver goes to our sender, and the reverse. Each direction checks whether its
+     * phase allows the message. {@link FrameReader} has already rejected a second HELLO, and anything but PING and
+     * ERROR before the first.
      */
     private void dispatch(Message message) {
         log.trace("Received from {}: {}", link.remoteAddress(), message);
@@ -427,7 +433,10 @@ public final class Session implements Link.Handler, SessionContext {
         host.env().timers().after(0, () -> eventIfOpen(sideChannels::drained));
     }
 
-    /** Side channels wait for the sender to start, or they would fill the first window of each session, and short sessions whole. */
+    /**
+     * Side channels wait for the sender to start, or they would fill the first window of each session, and short
+     * sessions whole.
+     */
     int sideChannelAllowance() {
         return phase == Phase.OPEN && sender().isStreaming() ? bulkAllowance() : 0;
     }
@@ -492,7 +501,10 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** A probe ends its frame. Otherwise its response would wait for the data behind it, and the link would idle meanwhile. */
+    /**
+     * A probe ends its frame. Otherwise its response would wait for the data behind it, and the link would idle
+     * meanwhile.
+     */
     private void sendProbe(Message probe) {
         send(probe);
         flush();
@@ -589,7 +601,10 @@ public final class Session implements Link.Handler, SessionContext {
                 host.env().timers().after(Math.min(delayMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
     }
 
-    /** Runs every few seconds, or on the background tick: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
+    /**
+     * Runs every few seconds, or on the background tick: checks the link, frees an idle session's dictionaries, and
+     * lets both directions start work that is due.
+     */
     private void tick() {
         if (handshake.isSkewCorrected()) {
             fail(FaultCode.STOPPING, "the session restarts with a corrected clock");
@@ -659,7 +674,9 @@ public final class Session implements Link.Handler, SessionContext {
         owner.onError(this, code, text, isFromRemote);
     }
 
-    /** A wrong clock makes valid certificates look expired or not yet valid, so it takes the blame for those rejections. */
+    /**
+     * A wrong clock makes valid certificates look expired or not yet valid, so it takes the blame for those rejections.
+     */
     @Override
     public void failing(ConnectionFailure cause) {
         if (failure == null && !isEnded()) {
@@ -715,7 +732,10 @@ public final class Session implements Link.Handler, SessionContext {
         sideChannels.close();
     }
 
-    /** Plain TCP stays on one machine, so a port that accepts it and sends no HELLO is not blocked: it belongs to another program. */
+    /**
+     * Plain TCP stays on one machine, so a port that accepts it and sends no HELLO is not blocked: it belongs to
+     * another program.
+     */
     private Kind kindOfHandshakeTimeout() {
         if (remote != null) {
             return Kind.OTHER;
@@ -729,7 +749,10 @@ public final class Session implements Link.Handler, SessionContext {
         return phase == Phase.OPEN;
     }
 
-    /** Whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern} the sender. */
+    /**
+     * Whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern} the
+     * sender.
+     */
     public boolean maySkipCommits() {
         return isOpen() && sender().maySkipCommits() && !receiver().awaitsOtherSenders();
     }

@@ -29,7 +29,10 @@ public interface SessionHost {
     /** The session is about to handle an event. If it has skipped commits, its sender must learn that first. */
     void beforeEvent(Session session);
 
-    /** The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the peer. */
+    /**
+     * The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the
+     * peer.
+     */
     void onHello(Session session, RemotePeer remote, byte[] remoteNonce);
 
     /** Whether another session with the remote peer runs on a link that this session's link should replace. */

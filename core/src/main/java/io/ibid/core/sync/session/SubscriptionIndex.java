@@ -23,12 +23,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the remote subscriptions that may receive a document, at a cost that follows the hits and not the sessions. A document must meet
- * both the subscription's condition and the remote peer's read rules, so either can be the key. The index takes the one that fewer other
- * subscriptions share. Loop only.
+ * Finds the remote subscriptions that may receive a document, at a cost that follows the hits and not the sessions. A
+ * document must meet both the subscription's condition and the remote peer's read rules, so either can be the key. The
+ * index takes the one that fewer other subscriptions share. Loop only.
  */
 final class SubscriptionIndex {
-    /** Subscriptions of one session under one key. Not a record, because comparing by value would scan long lists of criteria. */
+    /**
+     * Subscriptions of one session under one key. Not a record, because comparing by value would scan long lists of
+     * criteria.
+     */
     private static final class Entry {
         private final Session session;
         private final List<SubscriptionQuery> queries;
@@ -85,7 +88,9 @@ final class SubscriptionIndex {
             }
         }
 
-        /** Returns false, and adds nothing, unless the condition is a better key than the criteria of the read rules. */
+        /**
+         * Returns false, and adds nothing, unless the condition is a better key than the criteria of the read rules.
+         */
         private boolean addByCondition(Session session, SubscriptionQuery query, @Nullable List<Criterion> readable) {
             PredicateIndex<Entry> index = subscribers.byCondition.getOrDefault(query.typing(), new PredicateIndex<>());
             List<Criterion> criteria = index.leastShared(query.criteria());
@@ -124,7 +129,10 @@ final class SubscriptionIndex {
     private final Map<String, Subscribers> byCollection = new TreeMap<>();
     private final Map<Session, Registration> bySession = new LinkedHashMap<>();
 
-    /** Replaces the session's subscriptions, unless they are the same, and starts to count its {@link #skipped} documents. */
+    /**
+     * Replaces the session's subscriptions, unless they are the same, and starts to count its {@link #skipped}
+     * documents.
+     */
     void put(Session session, List<SubscriptionQuery> queries) {
         Registration registration = bySession.get(session);
         if (registration == null || !registration.queries.equals(queries)) {
@@ -167,8 +175,8 @@ final class SubscriptionIndex {
     }
 
     /**
-     * Passes on every subscription that selects one of the two versions of a document and may read it, and possibly others. The collection
-     * must be {@linkplain #covers covered}.
+     * Passes on every subscription that selects one of the two versions of a document and may read it, and possibly
+     * others. The collection must be {@linkplain #covers covered}.
      */
     void find(
             String collection,

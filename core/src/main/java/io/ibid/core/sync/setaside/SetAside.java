@@ -21,13 +21,14 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
- * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's acknowledgement, so the two
- * always agree. Immutable. See docs/internals/sync.md, "Documents that are set aside".
+ * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's
+ * acknowledgement, so the two always agree. Immutable. See docs/internals/sync.md, "Documents that are set aside".
  *
  * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
  * @param incoming documents of the remote peer that we have refused or that it cannot send
  * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
- * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds what it can have accepted; 0 if unknown
+ * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds what it can have accepted; 0
+ *     if unknown
  * @param wasUnreported whether refusals went unreported in the last session, because one side was of the first release
  */
 public record SetAside(
@@ -36,7 +37,9 @@ public record SetAside(
 
     private static final Logger log = Logs.of(SetAside.class);
 
-    /** Distinguishes this layout from that of the first release, which begins with the length of a collection's name. */
+    /**
+     * Distinguishes this layout from that of the first release, which begins with the length of a collection's name.
+     */
     private static final int LAYOUT = 0;
 
     public SetAside withOutgoing(SetAsideList list) {
@@ -60,8 +63,9 @@ public record SetAside(
     }
 
     /**
-     * The state after a commit. An evicted document is no longer ours to send, unless it is retained. An incoming document is cleared when it has come from the
-     * remote peer, and is due for a retry when it has come from elsewhere.
+     * The state after a commit. An evicted document is no longer ours to send, unless it is retained. An incoming
+     * document is cleared when it has come from the remote peer, and is due for a retry when it has come from
+     * elsewhere.
      */
     public SetAside after(Commit commit, StoreId remoteStore) {
         List<DocumentKey> evicted = new ArrayList<>();
@@ -103,7 +107,10 @@ public record SetAside(
         return out.varint(clockMs).u8(wasUnreported ? 1 : 0).toByteArray();
     }
 
-    /** Reads a stored row. The row may be older than the store, so documents that were evicted since are dropped from it. */
+    /**
+     * Reads a stored row. The row may be older than the store, so documents that were evicted since are dropped from
+     * it.
+     */
     public static SetAside load(Acknowledgement row, Published opened) {
         SetAside saved;
         try {

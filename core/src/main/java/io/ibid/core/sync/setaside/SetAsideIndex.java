@@ -10,7 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 
-/** The set-aside documents of all remote peers, for readers off the loop. {@link PeerRegistry} updates it on the loop. */
+/**
+ * The set-aside documents of all remote peers, for readers off the loop. {@link PeerRegistry} updates it on the loop.
+ */
 public final class SetAsideIndex {
     private static final Logger log = Logs.of(SetAsideIndex.class);
 

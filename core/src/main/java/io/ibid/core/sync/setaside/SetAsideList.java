@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /**
  * The documents that do not sync in one direction between this store and one remote peer. Immutable.
  *
- * <p>Each document has a <em>mark</em>, and the smaller of two marks wins. At the sender it is the last commit that the remote peer
- * has in spite of the document. At the receiver it is the wall time from which asking again can help.
+ * <p>Each document has a <em>mark</em>, and the smaller of two marks wins. At the sender it is the last commit that the
+ * remote peer has in spite of the document. At the receiver it is the wall time from which asking again can help.
  *
  * <p>The list is bounded. Of the documents that do not fit, only the smallest mark is kept.
  */

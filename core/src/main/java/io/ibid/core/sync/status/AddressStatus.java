@@ -22,8 +22,8 @@ public record AddressStatus(
         @Nullable ConnectionFailure failure) {
 
     /**
-     * Adds the addresses to the rows of the remote peers. An address shares the row of the peer that answered there. It gets a row of its own
-     * when no peer has, or when another address leads to the same peer.
+     * Adds the addresses to the rows of the remote peers. An address shares the row of the peer that answered there. It
+     * gets a row of its own when no peer has, or when another address leads to the same peer.
      */
     static List<Value.Struct> merge(List<Value.Struct> peerRows, List<AddressStatus> addresses) {
         List<AddressStatus> unmatched = new ArrayList<>(addresses);

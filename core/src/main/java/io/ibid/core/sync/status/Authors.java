@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rows of {@code system:authors}. An author is a hash of a peer's key, store id and epoch, so it is derived again from these. */
+/**
+ * The rows of {@code system:authors}. An author is a hash of a peer's key, store id and epoch, so it is derived again
+ * from these.
+ */
 final class Authors {
     private Authors() {}
 

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the documents that remote peers lack and would receive, by sync scopes, their permissions and their subscriptions. It serves one
- * listing of peers, and bounds the work for it. One thread.
+ * Counts the documents that remote peers lack and would receive, by sync scopes, their permissions and their
+ * subscriptions. It serves one listing of peers, and bounds the work for it. One thread.
  */
 final class LagCounter {
 
@@ -36,7 +36,10 @@ final class LagCounter {
         return examined;
     }
 
-    /** Null if the peer's subscriptions are unknown, or if the count has stopped at its limit before it found a document for the peer. */
+    /**
+     * Null if the peer's subscriptions are unknown, or if the count has stopped at its limit before it found a document
+     * for the peer.
+     */
     @Nullable
     BacklogEstimate backlog(PeerStatus peer) {
         PeerStatus.SessionCounters session = peer.session();
@@ -72,7 +75,9 @@ final class LagCounter {
         return new BacklogEstimate.Position(collections, lane.commit(), lane.document());
     }
 
-    /** A condition needs the document itself. When enough of those were read, every further document counts as selected. */
+    /**
+     * A condition needs the document itself. When enough of those were read, every further document counts as selected.
+     */
     private boolean receives(@Nullable Recipient recipient, DocumentKey key) {
         examined++;
         if (recipient == null) {

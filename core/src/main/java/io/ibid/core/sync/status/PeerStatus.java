@@ -17,11 +17,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One remote peer at one moment, for {@code system:sync_peers} and {@code system:data_sync_info}. Its backlog is counted only when a row is
- * read, so a peer that is far behind costs nothing until then. Immutable.
+ * One remote peer at one moment, for {@code system:sync_peers} and {@code system:data_sync_info}. Its backlog is
+ * counted only when a row is read, so a peer that is far behind costs nothing until then. Immutable.
  *
  * @param lastReceivedMs the wall time at which the last unit with content was applied; 0 for never
- * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are unknown, or if its session has sent everything
+ * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are
+ *     unknown, or if its session has sent everything
  * @param recipient the peer as its present or last session knows it; null if this process has had none
  * @param session null if no session is open
  */
@@ -100,7 +101,9 @@ record PeerStatus(
                 session == null ? null : SessionCounters.of(session));
     }
 
-    /** The lanes of a sender that is caught up do not move while it skips commits, and those hold nothing for the peer. */
+    /**
+     * The lanes of a sender that is caught up do not move while it skips commits, and those hold nothing for the peer.
+     */
     private static List<BacklogEstimate.Position> lanesBehind(Sender sender) {
         return sender.isCaughtUp() ? List.of() : sender.positions();
     }

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code system:sync_subscriptions}: all subscriptions of this database. Operators can add their own with INSERT and remove those with
- * DELETE. The application's subscriptions stay until the application cancels them. Any thread.
+ * {@code system:sync_subscriptions}: all subscriptions of this database. Operators can add their own with INSERT and
+ * remove those with DELETE. The application's subscriptions stay until the application cancels them. Any thread.
  */
 final class SubscriptionsCollection implements SystemCollection {
     private final Subscriptions subscriptions;

@@ -26,15 +26,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the state of sync as system collections. A moment after something has changed, it copies the state of peers, sessions and
- * dialers on the loop into an immutable snapshot. Any thread can read rows from that. Only the peers that have changed are copied anew.
+ * Publishes the state of sync as system collections. A moment after something has changed, it copies the state of
+ * peers, sessions and dialers on the loop into an immutable snapshot. Any thread can read rows from that. Only the
+ * peers that have changed are copied anew.
  */
 public final class SyncStatus {
     private static final long REFRESH_DELAY_MS_MIN = 50;
 
     private static final long REFRESH_DELAY_MS_MAX = 1_000;
 
-    /** A refresh may rebuild the entries of all peers. The delay grows with their number, so that refreshes take a small share of the loop. */
+    /**
+     * A refresh may rebuild the entries of all peers. The delay grows with their number, so that refreshes take a small
+     * share of the loop.
+     */
     private static final int PEERS_PER_DELAY_MS = 2;
 
     /** The connections of a database. Loop only. */
@@ -211,7 +215,10 @@ public final class SyncStatus {
         }
     }
 
-    /** Whether a server has a commit that its synced commit has passed. It passes the commits of other users without them. */
+    /**
+     * Whether a server has a commit that its synced commit has passed. It passes the commits of other users without
+     * them.
+     */
     public boolean isDelivered(long commit) {
         try (Published now = host.published()) {
             return !undelivered.holdsBack(now, commit);
@@ -288,8 +295,8 @@ public final class SyncStatus {
     }
 
     /**
-     * The remote peers' rows of {@code system:sync_peers}, at a bounded cost. Backlogs are counted, those of connected peers first, until
-     * together they reach the limit for one. The lag of the remaining peers has only its commits.
+     * The remote peers' rows of {@code system:sync_peers}, at a bounded cost. Backlogs are counted, those of connected
+     * peers first, until together they reach the limit for one. The lag of the remaining peers has only its commits.
      */
     public List<Value.Struct> peerOverview() {
         Snapshot current = snapshot;
@@ -306,7 +313,10 @@ public final class SyncStatus {
         return rows;
     }
 
-    /** The verified login of each remote peer's present or last session. A peer that has had none since the database was opened is missing. */
+    /**
+     * The verified login of each remote peer's present or last session. A peer that has had none since the database was
+     * opened is missing.
+     */
     public SortedMap<PeerKey, Grant> lastLogins() {
         SortedMap<PeerKey, Grant> logins = new TreeMap<>();
         for (PeerStatus peer : snapshot.peers()) {

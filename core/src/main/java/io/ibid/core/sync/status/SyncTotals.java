@@ -9,7 +9,8 @@ import java.util.Collection;
  *
  * @param sessions the open sessions
  * @param unacknowledgedDocuments sent in the open sessions, and not acknowledged yet
- * @param slowestCommit the lowest commit up to which a connected peer has acknowledged; {@code Long.MAX_VALUE} if none is connected
+ * @param slowestCommit the lowest commit up to which a connected peer has acknowledged; {@code Long.MAX_VALUE} if none
+ *     is connected
  */
 public record SyncTotals(
         int sessions,

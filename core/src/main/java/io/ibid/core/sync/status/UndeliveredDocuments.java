@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The undelivered changes and deletions: those in stored documents, and those in the retained copies of all users. Any thread. */
+/**
+ * The undelivered changes and deletions: those in stored documents, and those in the retained copies of all users. Any
+ * thread.
+ */
 final class UndeliveredDocuments implements UndeliveredSource {
     private final Deliveries deliveries;
 
@@ -76,7 +79,9 @@ final class UndeliveredDocuments implements UndeliveredSource {
         }
     }
 
-    /** An acknowledgement may have passed a suspended copy, so the present user's ones hold the number back themselves. */
+    /**
+     * An acknowledgement may have passed a suspended copy, so the present user's ones hold the number back themselves.
+     */
     @Override
     public long syncedUpTo(Published now, boolean isServer) {
         long[] least = {Long.MAX_VALUE};

@@ -15,7 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The undelivered work of all sources, from which the status and the waits derive. See docs/reference/delivery.md. Any thread. */
+/**
+ * The undelivered work of all sources, from which the status and the waits derive. See docs/reference/delivery.md. Any
+ * thread.
+ */
 public final class UndeliveredWork implements UndeliveredSource {
     private static final int ID_BYTES = 16;
 
@@ -45,7 +48,9 @@ public final class UndeliveredWork implements UndeliveredSource {
         return sources.stream().anyMatch(source -> source.holdsBack(now, commit));
     }
 
-    /** A row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id can be. */
+    /**
+     * A row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id can be.
+     */
     static Value.Struct row(Undelivered work) {
         AttachmentId content = work.content();
         Value.Struct.Builder row = Value.Struct.builder()
@@ -68,7 +73,9 @@ public final class UndeliveredWork implements UndeliveredSource {
                 .build();
     }
 
-    /** The rows of {@code system:unsynced_evictions}. The store counts the retained copies, so they need not be listed. */
+    /**
+     * The rows of {@code system:unsynced_evictions}. The store counts the retained copies, so they need not be listed.
+     */
     List<Value.Struct> hiddenByCollection(Published now) {
         SortedMap<String, Size> copies = now.retained().sizes();
         SortedMap<String, Size> contents = new TreeMap<>();

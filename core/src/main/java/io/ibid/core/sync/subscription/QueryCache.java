@@ -5,7 +5,10 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 
-/** Caches the compiled queries of remote subscriptions, since most devices of an application subscribe to the same ones. Loop only. */
+/**
+ * Caches the compiled queries of remote subscriptions, since most devices of an application subscribe to the same ones.
+ * Loop only.
+ */
 public final class QueryCache {
     private final LinkedHashMap<QueryKey, SubscriptionQuery> byKey = new LinkedHashMap<>();
 

@@ -6,8 +6,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 
 /**
- * Identifies a query in tokens and tables, by its canonical text and arguments. The query for everything has no text. A large query is
- * identified by its collection and a hash, because every unit rewrites the token and compares its keys.
+ * Identifies a query in tokens and tables, by its canonical text and arguments. The query for everything has no text. A
+ * large query is identified by its collection and a hash, because every unit rewrites the token and compares its keys.
  */
 public record QueryKey(String text, Value.Struct arguments) implements Comparable<QueryKey> {
 

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up queries in a list that is sorted by id. Most sessions have one or two queries, for which a map takes six times the memory. */
+/**
+ * Looks up queries in a list that is sorted by id. Most sessions have one or two queries, for which a map takes six
+ * times the memory.
+ */
 public final class QueryTable {
     private QueryTable() {}
 

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The fields that the subscriptions of this database and its remote peers filter on. Tombstones keep the last values of these fields, so
- * that a deletion reaches the peers that subscribed to the document. Updated on the loop, read by any thread.
+ * The fields that the subscriptions of this database and its remote peers filter on. Tombstones keep the last values of
+ * these fields, so that a deletion reaches the peers that subscribed to the document. Updated on the loop, read by any
+ * thread.
  */
 public final class RoutingFields implements HintFields {
     private volatile SortedMap<String, SortedSet<String>> byCollection = Collections.emptySortedMap();

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that a query selects in one store. Its scans read whole collections, so they must run off the loop. Immutable.
+ * The documents that a query selects in one store. Its scans read whole collections, so they must run off the loop.
+ * Immutable.
  *
  * @param query null for all documents of the collections
  */

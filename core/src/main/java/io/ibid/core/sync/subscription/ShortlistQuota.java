@@ -3,8 +3,8 @@ package io.ibid.core.sync.subscription;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * Bounds the documents that all backfills of a database have found by indexes and keep in memory. A backfill keeps its list for as long as
- * its link needs, and thousands of new devices may backfill at once. Loop only.
+ * Bounds the documents that all backfills of a database have found by indexes and keep in memory. A backfill keeps its
+ * list for as long as its link needs, and thousands of new devices may backfill at once. Loop only.
  */
 public final class ShortlistQuota {
     /** So many lists of the greatest length fit. */

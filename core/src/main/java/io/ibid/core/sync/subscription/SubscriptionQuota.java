@@ -11,11 +11,15 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Admits a subscription only if remote peers can accept it beside all the others. A remote peer ends the session on a SUBS beyond its limits,
- * which would stop all sync, so the caller is told instead. Equal queries count once. Any thread.
+ * Admits a subscription only if remote peers can accept it beside all the others. A remote peer ends the session on a
+ * SUBS beyond its limits, which would stop all sync, so the caller is told instead. Equal queries count once. Any
+ * thread.
  */
 public final class SubscriptionQuota {
-    /** The engine's own queries: the one for everything at a server, and the one for this device's {@code __small_peer_info}. */
+    /**
+     * The engine's own queries: the one for everything at a server, and the one for this device's
+     * {@code __small_peer_info}.
+     */
     private static final int RESERVED_QUERIES = 2;
 
     private final ConcurrentMap<SubscriptionQuery, Integer> holders = new ConcurrentHashMap<>();

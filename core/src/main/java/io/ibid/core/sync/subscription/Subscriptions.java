@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries that this database asks of remote peers, with a reference count each. Queries with the same canonical form are one. Nothing is
- * stored: applications subscribe again after every start. Loop only.
+ * The queries that this database asks of remote peers, with a reference count each. Queries with the same canonical
+ * form are one. Nothing is stored: applications subscribe again after every start. Loop only.
  */
 public final class Subscriptions {
     private record Counted(SubscriptionQuery query, int references) {}

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A map from lane number to value. It grows only to the highest lane in use, since most sessions use one or two. Loop only. */
+/**
+ * A map from lane number to value. It grows only to the highest lane in use, since most sessions use one or two. Loop
+ * only.
+ */
 public final class ByLane<T> {
     private static final Object[] NONE = new Object[0];
 

@@ -10,7 +10,9 @@ import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.security.MessageDigest;
 
-/** The first 128 bits of a SHA-256. It names staged changes in {@link Message.Staged}, and is the same in every session. */
+/**
+ * The first 128 bits of a SHA-256. It names staged changes in {@link Message.Staged}, and is the same in every session.
+ */
 public record ContentHash(long high, long low) implements Comparable<ContentHash> {
     static ContentHash of(byte[] bytes, int offset, int length) {
         MessageDigest sha256 = Sha256.digest();
@@ -39,7 +41,10 @@ public record ContentHash(long high, long low) implements Comparable<ContentHash
         return high == other.high ? Long.compare(low, other.low) : Long.compare(high, other.high);
     }
 
-    /** Hashes a run of entries. It leaves out their slots, because deltas with equal vectors and floors have the same effect. */
+    /**
+     * Hashes a run of entries. It leaves out their slots, because deltas with equal vectors and floors have the same
+     * effect.
+     */
     public static final class OfEntries {
         private final MessageDigest sha256 = Sha256.digest();
         private final ByteWriter entry = new ByteWriter();

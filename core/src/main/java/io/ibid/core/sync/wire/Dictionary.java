@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the values of one stream. The first use of a value gives it the next number from 1, and later uses send only the number. When all
- * numbers are taken, the oldest is reused. Writer and reader see the same values in the same order, so their copies agree.
+ * Numbers the values of one stream. The first use of a value gives it the next number from 1, and later uses send only
+ * the number. When all numbers are taken, the oldest is reused. Writer and reader see the same values in the same
+ * order, so their copies agree.
  */
 final class Dictionary<T> {
     private static final Object[] NOTHING = new Object[0];
@@ -24,7 +25,10 @@ final class Dictionary<T> {
     private int used;
     private int next;
 
-    /** A document in a dictionary, with the vectors that it was last sent with. Its next entry carries only what has changed. */
+    /**
+     * A document in a dictionary, with the vectors that it was last sent with. Its next entry carries only what has
+     * changed.
+     */
     static final class Document {
         private final DocumentKey key;
         private VersionVector vv = VersionVector.EMPTY;

@@ -10,8 +10,9 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
 
 /**
- * Writes actors, collections, paths and documents as {@link Dictionary} numbers, and timestamps as differences. Each lane has its own
- * instance, and so have the messages: an entry is encoded long before its last byte is sent, and other frames may be sent in between.
+ * Writes actors, collections, paths and documents as {@link Dictionary} numbers, and timestamps as differences. Each
+ * lane has its own instance, and so have the messages: an entry is encoded long before its last byte is sent, and other
+ * frames may be sent in between.
  */
 final class DictionaryWriter {
     private final Dictionary<Actor> actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
@@ -33,7 +34,10 @@ final class DictionaryWriter {
         previousHlc = hlc;
     }
 
-    /** Writes a timestamp of a floor. Floors have their own sequence of differences, because they are old and events are new. */
+    /**
+     * Writes a timestamp of a floor. Floors have their own sequence of differences, because they are old and events are
+     * new.
+     */
     void floor(ByteWriter out, long hlc) {
         out.zigzag(hlc - previousFloor);
         previousFloor = hlc;
@@ -70,7 +74,10 @@ final class DictionaryWriter {
         }
     }
 
-    /** Writes the receiver's version of a document. A large vector is written as empty, which asks for the whole document. */
+    /**
+     * Writes the receiver's version of a document. A large vector is written as empty, which asks for the whole
+     * document.
+     */
     void heldVector(ByteWriter out, VersionVector vector) {
         vector(out, SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(vector.size()) ? VersionVector.EMPTY : vector);
     }

@@ -17,7 +17,10 @@ public final class EntryBounds {
     /** The most that a character of a path takes in UTF-8. */
     private static final int BYTES_PER_CHAR = 3;
 
-    /** The most that a cell or a vector entry takes besides values and paths: tags, lengths, two dots in full and two counts. */
+    /**
+     * The most that a cell or a vector entry takes besides values and paths: tags, lengths, two dots in full and two
+     * counts.
+     */
     private static final int BYTES_PER_CELL = 96;
 
     /** How many times its stored size a value may take in CBOR. */
@@ -43,7 +46,10 @@ public final class EntryBounds {
         return isTooLarge(key, delta, recordBytes, signatureBytes) ? SetAsideReason.TOO_LARGE : null;
     }
 
-    /** Whether every reader with this memory accepts the document. If that is not certain, the other checks decide on its delta. */
+    /**
+     * Whether every reader with this memory accepts the document. If that is not certain, the other checks decide on
+     * its delta.
+     */
     public static boolean surelyFits(PlainFields document, int recordBytes, long memoryBytes) {
         long pathChars = document.shape().pathChars();
         long cells = document.dots().length;
@@ -62,7 +68,10 @@ public final class EntryBounds {
                 || SyncThreshold.SMALL_ENTRY_DOTS.isExceededBy(delta.countDots());
     }
 
-    /** A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even to encode. */
+    /**
+     * A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even
+     * to encode.
+     */
     private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes, int signatureBytes) {
         long pathChars = pathChars(delta);
         long items = items(delta);

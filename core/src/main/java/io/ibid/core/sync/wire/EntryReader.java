@@ -131,7 +131,10 @@ final class EntryReader {
         return epochs;
     }
 
-    /** Reads EXIST and the registers that follow it, each with one cell. Returns null and reads nothing if the entry cannot be plain. */
+    /**
+     * Reads EXIST and the registers that follow it, each with one cell. Returns null and reads nothing if the entry
+     * cannot be plain.
+     */
     private @Nullable PlainSlots plainSlots(ByteReader in, int size, VersionVector vv) {
         if (size == 0
                 || !isOneCell(in.peek(), SlotKey.EXIST.rank())

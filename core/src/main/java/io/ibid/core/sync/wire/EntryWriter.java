@@ -17,8 +17,8 @@ import io.ibid.core.value.Path;
 import java.util.List;
 
 /**
- * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was last sent, and a cell
- * omits its dot if the previous cell has the same.
+ * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was
+ * last sent, and a cell omits its dot if the previous cell has the same.
  */
 final class EntryWriter {
     static final int KIND_DELTA = 0;

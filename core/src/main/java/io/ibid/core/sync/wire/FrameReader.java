@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the incoming frames of a session, one message at a time, so that each is handled before the next is read. Any input yields
- * messages or a {@link ProtocolException}, after which the reader must not be used again.
+ * Decodes the incoming frames of a session, one message at a time, so that each is handled before the next is read. Any
+ * input yields messages or a {@link ProtocolException}, after which the reader must not be used again.
  */
 public final class FrameReader {
     /** Pays for one message at a time. */
@@ -100,7 +100,9 @@ public final class FrameReader {
         return rest.remaining() > 0 && rest.u8() == MessageType.INTRODUCTION ? rest.blob() : new byte[0];
     }
 
-    /** Returns the terms among the skippable messages that follow the HELLO just read from this frame. Consumes nothing. */
+    /**
+     * Returns the terms among the skippable messages that follow the HELLO just read from this frame. Consumes nothing.
+     */
     public LinkTerms linkTerms(byte[] frame) {
         ByteReader rest = new ByteReader(frame, in.position(), frame.length);
         try {
@@ -173,7 +175,10 @@ public final class FrameReader {
         return isInBackground;
     }
 
-    /** The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has announced a limit. */
+    /**
+     * The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has
+     * announced a limit.
+     */
     public long entryMemoryBytes() {
         return entryMemoryBytes;
     }
@@ -373,8 +378,9 @@ public final class FrameReader {
     }
 
     /**
-     * Supplies the piece that the REUSE just read has named, and returns the entries that end in it. A reader that is not given the piece,
-     * because it only observes a session, cannot decode the further entries of that lane and omits them.
+     * Supplies the piece that the REUSE just read has named, and returns the entries that end in it. A reader that is
+     * not given the piece, because it only observes a session, cannot decode the further entries of that lane and omits
+     * them.
      */
     public List<Message.Entry> supplyPiece(int lane, ByteReader piece) {
         try {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the outgoing messages of a session into frames. Every frame must be sent, in order, or the dictionaries of the two peers diverge. */
+/**
+ * Encodes the outgoing messages of a session into frames. Every frame must be sent, in order, or the dictionaries of
+ * the two peers diverge.
+ */
 public final class FrameWriter {
     /** The channel of sessions. */
     static final int CHANNEL = 0;
@@ -71,7 +74,10 @@ public final class FrameWriter {
         return dictionaries != null || !lanes.isEmpty();
     }
 
-    /** Frees the dictionaries and buffers, at both ends. Allowed only between frames, and when no lane has bytes pending. */
+    /**
+     * Frees the dictionaries and buffers, at both ends. Allowed only between frames, and when no lane has bytes
+     * pending.
+     */
     public void resetDictionaries() {
         if (out.size() > 0) {
             throw new AssertionError("the dictionaries cannot start empty inside a frame");
@@ -143,7 +149,9 @@ public final class FrameWriter {
         }
     }
 
-    /** Appends, after HELLO, data for the remote peer's connection request handler. A peer without a handler skips it. */
+    /**
+     * Appends, after HELLO, data for the remote peer's connection request handler. A peer without a handler skips it.
+     */
     public void addIntroduction(byte[] introduction) {
         if (introduction.length > 0) {
             out.u8(MessageType.INTRODUCTION).blob(introduction);

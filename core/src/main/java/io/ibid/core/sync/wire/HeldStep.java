@@ -5,8 +5,9 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
 /**
- * The steps of HELD, by which a sender learns which of some changed documents the receiver holds. No query selects these documents any
- * more, so they are sent only to a receiver with an older version that its query does select. Immutable.
+ * The steps of HELD, by which a sender learns which of some changed documents the receiver holds. No query selects
+ * these documents any more, so they are sent only to a receiver with an older version that its query does select.
+ * Immutable.
  */
 public sealed interface HeldStep {
 

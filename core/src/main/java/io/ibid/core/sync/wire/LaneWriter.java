@@ -33,8 +33,8 @@ public final class LaneWriter {
      * Appends one document's change to the stream.
      *
      * @return the bytes appended
-     * @throws ProtocolException {@link FaultCode#BUSY} if the caller has not checked {@link EntryBounds}; that ends the session, but does
-     *     not blame the remote peer
+     * @throws ProtocolException {@link FaultCode#BUSY} if the caller has not checked {@link EntryBounds}; that ends the
+     *     session, but does not blame the remote peer
      */
     public int append(DocumentKey key, Delta delta) {
         entries.write(entry, key, delta);

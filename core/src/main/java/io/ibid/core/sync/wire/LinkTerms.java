@@ -4,8 +4,8 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What a peer adds to its HELLO so that both ends apply the same limits to a link. {@link #NONE} is not sent, and peers that do not know
- * the message skip it.
+ * What a peer adds to its HELLO so that both ends apply the same limits to a link. {@link #NONE} is not sent, and peers
+ * that do not know the message skip it.
  *
  * @param origin why the sender has dialed; {@link Origin#CONFIGURED} if it has not
  */

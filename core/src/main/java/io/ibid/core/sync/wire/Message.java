@@ -14,8 +14,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of a session. Each record names the role that sends it in one direction: the sender of changes, their receiver, or both. The
- * package's documentation lists the steps for a new message type. Immutable; arrays must not be modified.
+ * A message of a session. Each record names the role that sends it in one direction: the sender of changes, their
+ * receiver, or both. The package's documentation lists the steps for a new message type. Immutable; arrays must not be
+ * modified.
  */
 public sealed interface Message {
 
@@ -35,7 +36,8 @@ public sealed interface Message {
      * @param head the peer's newest durable commit
      * @param hlc the peer's hybrid clock
      * @param nonce 16 random bytes that identify this link
-     * @param capabilities the bits {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}, {@link #LARGE_VECTORS} and {@link #RESURRECTS}
+     * @param capabilities the bits {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS},
+     *     {@link #LARGE_VECTORS} and {@link #RESURRECTS}
      * @param frameBytesMax the largest frame that the peer accepts
      * @param tombstoneTtlHours 0 means for ever
      * @param credential empty if none is needed
@@ -85,14 +87,19 @@ public sealed interface Message {
         public static final long RENEWALS = 262_144;
         /** The peer has the channel of losses. */
         public static final long LOSSES = 1_048_576;
-        /** Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled back. */
+        /**
+         * Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled
+         * back.
+         */
         public static final long OPENING_ACTORS = 524_288;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
     }
 
-    /** Receiver: adds and removes subscriptions. Revisions count from 1, and query ids are never reused in a session. */
+    /**
+     * Receiver: adds and removes subscriptions. Revisions count from 1, and query ids are never reused in a session.
+     */
     record Subs(long revision, List<Query> added, List<Long> removed) implements Message {
         public Subs {
             added = List.copyOf(added);
@@ -105,7 +112,8 @@ public sealed interface Message {
      *
      * @param id {@link #EVERYTHING} stands for all user collections, has no text, and is for servers only
      * @param text in canonical form
-     * @param since the position up to which the receiver has what the query selects; unused if the token in RESUME covers the query
+     * @param since the position up to which the receiver has what the query selects; unused if the token in RESUME
+     *     covers the query
      */
     record Query(long id, String text, Value.Struct arguments, Position since) {
         public static final long EVERYTHING = 0;
@@ -158,7 +166,8 @@ public sealed interface Message {
     }
 
     /**
-     * The position of a lane's scan: it has sent everything of the commits before {@code commit}, and of that commit up to the document.
+     * The position of a lane's scan: it has sent everything of the commits before {@code commit}, and of that commit up
+     * to the document.
      *
      * @param document null if the whole commit was sent
      * @param readAt the commit of the snapshot that the lane last read
@@ -195,8 +204,8 @@ public sealed interface Message {
     }
 
     /**
-     * Receiver, before RESUME: what it has kept of earlier sessions, named by content. The sender may {@link Reuse} each item once, until the
-     * ACK of a CUT that leaves no backfill open.
+     * Receiver, before RESUME: what it has kept of earlier sessions, named by content. The sender may {@link Reuse}
+     * each item once, until the ACK of a CUT that leaves no backfill open.
      *
      * @param pieces the {@link Piece}s of entries that have arrived in part
      */
@@ -223,7 +232,8 @@ public sealed interface Message {
      * @param queries the queries that start from nothing; the receiver opens a {@link Recon} for each
      * @param returning a backfill's other queries, which resume from the positions that the receiver has stated
      * @param resumedBackfill which backfill of RESUME the lane resumes, counted from 1; 0 for none
-     * @param commit where the lane starts; 0 for the beginning. The live lane resumes if this is the commit of its checkpoint
+     * @param commit where the lane starts; 0 for the beginning. The live lane resumes if this is the commit of its
+     *     checkpoint
      * @param documents an estimate of the documents to send; 0 if unknown
      * @param bytes an estimate of their size; 0 if unknown
      */
@@ -278,7 +288,10 @@ public sealed interface Message {
             /** The receiver's permissions have changed. */
             FILTER;
 
-            /** Whether the receiver has seen commits that the sender does not have, which means that the sender was restored or copied. */
+            /**
+             * Whether the receiver has seen commits that the sender does not have, which means that the sender was
+             * restored or copied.
+             */
             public boolean provesRestore() {
                 return this == CHAIN || this == AHEAD;
             }
@@ -292,7 +305,8 @@ public sealed interface Message {
      * @param readAt the commit of the snapshot that the entries were read from
      * @param tags the filter tags that have changed, by collection
      * @param length the bytes of the stream in this piece, which count against the credit
-     * @param entries those that end in this piece; empty when sending, because the bytes come from the {@link LaneWriter}
+     * @param entries those that end in this piece; empty when sending, because the bytes come from the
+     *     {@link LaneWriter}
      * @param checkpoint the lane's position after this piece; null if none is stated
      */
     record Chunk(
@@ -411,7 +425,10 @@ public sealed interface Message {
     /** Receiver: the unit that ended with the CUT of this commit is durable. */
     record Ack(long commit) implements Message {}
 
-    /** Receiver: answers a CUT instead of ACK. Nothing was applied, because these deltas build on versions that the receiver lacks. */
+    /**
+     * Receiver: answers a CUT instead of ACK. Nothing was applied, because these deltas build on versions that the
+     * receiver lacks.
+     */
     record Need(List<NeededDocument> documents) implements Message {
         public Need {
             documents = List.copyOf(documents);
@@ -421,7 +438,10 @@ public sealed interface Message {
     /** A document to send again, with the receiver's version vector; an empty vector asks for the whole document. */
     record NeededDocument(DocumentKey key, VersionVector vector) {}
 
-    /** Receiver: reports evicted documents, which must be sent whole from now on. Numbers count from 1; the list in RESUME is number 0. */
+    /**
+     * Receiver: reports evicted documents, which must be sent whole from now on. Numbers count from 1; the list in
+     * RESUME is number 0.
+     */
     record Forget(long number, List<DocumentKey> documents) implements Message {
         public Forget {
             documents = List.copyOf(documents);
@@ -429,8 +449,8 @@ public sealed interface Message {
     }
 
     /**
-     * Receiver: it has left out the changes of these documents. Comes before the ACK of their unit. Before RESUME it names no document,
-     * and states the number of the last report of an earlier session.
+     * Receiver: it has left out the changes of these documents. Comes before the ACK of their unit. Before RESUME it
+     * names no document, and states the number of the last report of an earlier session.
      *
      * @param report counts the receiver's reports to this peer, from 1
      * @param isTruncated whether it has refused more than it names
@@ -444,7 +464,8 @@ public sealed interface Message {
     /**
      * One refused document.
      *
-     * @param heldHlc where the reason is the clock: the greatest time in the receiver's own version; otherwise, and without one, 0
+     * @param heldHlc where the reason is the clock: the greatest time in the receiver's own version; otherwise, and
+     *     without one, 0
      */
     record Refusal(DocumentKey key, SetAsideReason reason, long heldHlc) {}
 
@@ -455,10 +476,16 @@ public sealed interface Message {
         }
     }
 
-    /** Receiver: flow control. The lane's CHUNKs may carry this many bytes in total since the session began. Never decreases. */
+    /**
+     * Receiver: flow control. The lane's CHUNKs may carry this many bytes in total since the session began. Never
+     * decreases.
+     */
     record Credit(int lane, long total) implements Message {}
 
-    /** Receiver: whether lane 0 carries changes (eager, the initial mode) or only their {@linkplain Delta#digest digests} (lazy). */
+    /**
+     * Receiver: whether lane 0 carries changes (eager, the initial mode) or only their
+     * {@linkplain Delta#digest digests} (lazy).
+     */
     record Mode(boolean isLazy) implements Message {}
 
     /** Both: the credential of a new login, which replaces that of HELLO. */

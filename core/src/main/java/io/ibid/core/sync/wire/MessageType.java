@@ -35,7 +35,10 @@ enum MessageType {
     /** The {@link LinkTerms}, after HELLO and the introduction. They are read together with HELLO. */
     static final int LINK_TERMS = 0x88;
 
-    /** By how much a peer with very many sessions stretches the keepalive interval. Only a hint, so it is not a {@link Message}. */
+    /**
+     * By how much a peer with very many sessions stretches the keepalive interval. Only a hint, so it is not a
+     * {@link Message}.
+     */
     static final int KEEPALIVE_FACTOR = 0x89;
 
     /** Whether the peer runs in the background profile. A hint like {@link #KEEPALIVE_FACTOR}. */

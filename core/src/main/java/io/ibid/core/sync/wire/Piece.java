@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A piece of an encoded entry. Entries are cut by content-defined chunking with a gear hash, so a sender finds the pieces of an interrupted
- * entry again although the new session has other dictionaries, or a field of the document has changed.
+ * A piece of an encoded entry. Entries are cut by content-defined chunking with a gear hash, so a sender finds the
+ * pieces of an interrupted entry again although the new session has other dictionaries, or a field of the document has
+ * changed.
  *
  * @param offset counts from the first byte of the entry's length
  */

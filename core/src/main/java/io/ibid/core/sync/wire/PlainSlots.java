@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the first slots of an entry, as long as they are EXIST and registers with one cell. If the entry has no others, they become a
- * {@link PlainDocument}. One instance serves the entries of one CHUNK, which share its buffer and its shapes.
+ * Collects the first slots of an entry, as long as they are EXIST and registers with one cell. If the entry has no
+ * others, they become a {@link PlainDocument}. One instance serves the entries of one CHUNK, which share its buffer and
+ * its shapes.
  */
 final class PlainSlots {
     private final RecentShapes shapes = new RecentShapes();
@@ -50,7 +51,10 @@ final class PlainSlots {
         return dots.size();
     }
 
-    /** Returns null unless the slots are a valid document that a record can hold. The general path then reports what is wrong. */
+    /**
+     * Returns null unless the slots are a valid document that a record can hold. The general path then reports what is
+     * wrong.
+     */
     @Nullable
     PlainDocument toDocument(VersionVector vv) {
         Dot first = dots.getFirst();

@@ -32,7 +32,10 @@ public final class ProtocolException extends IbidException {
         return new ConnectionFailure(kind, String.valueOf(getMessage()));
     }
 
-    /** A message whose values do not fit. If other work holds the memory, the remote peer has done nothing wrong and tries again. */
+    /**
+     * A message whose values do not fit. If other work holds the memory, the remote peer has done nothing wrong and
+     * tries again.
+     */
     public static ProtocolException of(String messageType, ParseLimitException cause) {
         return new ProtocolException(
                 cause.isTemporary() ? FaultCode.BUSY : FaultCode.LIMIT,

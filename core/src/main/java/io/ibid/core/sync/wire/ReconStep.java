@@ -6,8 +6,8 @@ import io.ibid.core.sync.reconcile.Range;
 import java.util.List;
 
 /**
- * The steps of RECON, by which two peers find the documents of a query that the sender has and the receiver lacks or has in another version.
- * The peers take turns, and the receiver starts. Immutable.
+ * The steps of RECON, by which two peers find the documents of a query that the sender has and the receiver lacks or
+ * has in another version. The peers take turns, and the receiver starts. Immutable.
  */
 public sealed interface ReconStep {
     /** The most ranges and items in one message. */

@@ -4,9 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes SELECTs that join the collections {@code c}, {@code d} and {@code e}, and knows which indexes each joined term needs. */
+/**
+ * Writes SELECTs that join the collections {@code c}, {@code d} and {@code e}, and knows which indexes each joined term
+ * needs.
+ */
 public final class JoinGenerator extends ExpressionGenerator {
-    /** The field {@code ref} often holds the id of another document; {@code color}, {@code size} and {@code kind} are in one collection each. */
+    /**
+     * The field {@code ref} often holds the id of another document; {@code color}, {@code size} and {@code kind} are in
+     * one collection each.
+     */
     public static final List<String> FIELDS = List.of("ref", "ref", "a", "b", "n", "a.b");
 
     private static final List<String> COLLECTIONS = List.of("c", "d", "e");

@@ -2,7 +2,10 @@ package io.ibid.core.query.syntax;
 
 import java.util.List;
 
-/** Writes SELECTs over the collection {@code c} that mostly make sense: no parameters, aggregates only where they may stand. */
+/**
+ * Writes SELECTs over the collection {@code c} that mostly make sense: no parameters, aggregates only where they may
+ * stand.
+ */
 public final class SelectGenerator extends ExpressionGenerator {
     private static final List<String> FIELDS =
             List.of("a", "b", "color", "n", "c.a", "c.b", "a.b", "b.a[0]", "_id", "c._id", "nothing", "v");

@@ -170,7 +170,10 @@ final class CachedStorageTest {
         }
     }
 
-    /** Each batch writes one number under all keys, so a reader that sees two of them has seen half a batch or an old page. */
+    /**
+     * Each batch writes one number under all keys, so a reader that sees two of them has seen half a batch or an old
+     * page.
+     */
     @Test
     @Tag("slow")
     void readers_beside_a_writer_see_one_state_each() throws InterruptedException {

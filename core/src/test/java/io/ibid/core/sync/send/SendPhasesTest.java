@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An illegal move of our own is an {@link AssertionError}; only one of the remote peer is a {@link ProtocolException}. */
+/**
+ * An illegal move of our own is an {@link AssertionError}; only one of the remote peer is a {@link ProtocolException}.
+ */
 class SendPhasesTest {
     private static final RemotePeer REMOTE = new RemotePeer(
             PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, false, 0, 0, false);

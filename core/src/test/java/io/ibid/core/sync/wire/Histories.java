@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Documents with a random past: a few replicas that edit and merge, so that every kind of cell, sibling and removal occurs. */
+/**
+ * Documents with a random past: a few replicas that edit and merge, so that every kind of cell, sibling and removal
+ * occurs.
+ */
 final class Histories {
     private static final List<Path> PATHS = List.of(
             Path.of("a"), Path.of("b"), Path.of("m", "x"), Path.of("m", "y"), Path.of("n", "o", "p"), Path.of("c"));

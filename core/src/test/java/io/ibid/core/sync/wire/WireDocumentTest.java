@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 /** Reads the session that docs/internals/wire.md shows in bytes. */
 class WireDocumentTest {
 
-    /** The frames of the example: hexadecimal digits up to two spaces, then what they are; an empty line ends a frame. */
+    /**
+     * The frames of the example: hexadecimal digits up to two spaces, then what they are; an empty line ends a frame.
+     */
     private static List<byte[]> frames() throws IOException {
         List<byte[]> frames = new ArrayList<>();
         StringBuilder digits = new StringBuilder();

@@ -29,7 +29,10 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
             .thenComparing(address -> address instanceof Inet6Address)
             .thenComparing(InetAddress::getHostAddress);
 
-    /** The interfaces that are up and allowed. Loopback is one of them, so that peers on a machine without a network find each other. */
+    /**
+     * The interfaces that are up and allowed. Loopback is one of them, so that peers on a machine without a network
+     * find each other.
+     */
     static List<LocalInterface> scan(InterfaceFilter filter) {
         try {
             List<LocalInterface> usable = NetworkInterface.networkInterfaces()

@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one {@link MdnsEndpoint} on each usable network interface, on a thread of its own, and replaces it when the interface changes. */
+/**
+ * Runs one {@link MdnsEndpoint} on each usable network interface, on a thread of its own, and replaces it when the
+ * interface changes.
+ */
 public final class MdnsDiscovery implements Discovery {
     private static final Logger log = Logs.of(MdnsDiscovery.class);
 
@@ -74,7 +77,10 @@ public final class MdnsDiscovery implements Discovery {
         }
     }
 
-    /** JmDNS asks SLF4J for loggers, and SLF4J would print a notice if the application has no provider. The SDK needs none. */
+    /**
+     * JmDNS asks SLF4J for loggers, and SLF4J would print a notice if the application has no provider. The SDK needs
+     * none.
+     */
     private static synchronized void initializeSlf4jQuietly() {
         if (System.getProperty(SLF4J_VERBOSITY) == null) {
             System.setProperty(SLF4J_VERBOSITY, "ERROR");
@@ -106,7 +112,10 @@ public final class MdnsDiscovery implements Discovery {
         }
     }
 
-    /** After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its service. */
+    /**
+     * After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its
+     * service.
+     */
     private void scan(long intervalMs) throws IOException {
         long wallMs = System.currentTimeMillis();
         long extraWaitMs = intervalMs - SCAN_INTERVAL_MS;

@@ -81,8 +81,9 @@ final class MdnsEndpoint {
     }
 
     /**
-     * Withdraws the service, through the sockets of {@code sender}: after a change of address only the successor's can send. If no address has
-     * stayed, the service is left to expire, because a goodbye would tell the new network who this device was on the old one.
+     * Withdraws the service, through the sockets of {@code sender}: after a change of address only the successor's can
+     * send. If no address has stayed, the service is left to expire, because a goodbye would tell the new network who
+     * this device was on the old one.
      */
     void close(MdnsEndpoint sender) {
         if (!Collections.disjoint(local.addresses(), sender.local.addresses())) {

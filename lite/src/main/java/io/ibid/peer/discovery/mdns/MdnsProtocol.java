@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes this peer's service on one interface, and browses for those of others, without sockets or a clock. Times are monotonic. Not
- * thread-safe.
+ * Publishes this peer's service on one interface, and browses for those of others, without sockets or a clock. Times
+ * are monotonic. Not thread-safe.
  */
 final class MdnsProtocol {
     private final ServiceRecords records;

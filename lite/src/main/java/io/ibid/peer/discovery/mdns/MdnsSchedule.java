@@ -8,10 +8,11 @@ import java.util.function.LongSupplier;
 /**
  * When to send on one interface. Times are monotonic. Not thread-safe.
  *
- * <p>A peer queries and announces itself at once, and after 1, 2 and 4 seconds. From then on the peers of a network share their queries, and the
- * interval goes on doubling (RFC 6762, section 5.2). It ends at a minute and not at an hour, because only a query finds the peers behind a
- * switch or an access point that has come back. It is five seconds again when a service has appeared, and for as long as one is
- * {@linkplain ServiceCache overdue}; or more, when many respond.
+ * <p>A peer queries and announces itself at once, and after 1, 2 and 4 seconds. From then on the peers of a network
+ * share their queries, and the interval goes on doubling (RFC 6762, section 5.2). It ends at a minute and not at an
+ * hour, because only a query finds the peers behind a switch or an access point that has come back. It is five seconds
+ * again when a service has appeared, and for as long as one is {@linkplain ServiceCache overdue}; or more, when many
+ * respond.
  */
 final class MdnsSchedule {
     private static final long FIRST_QUERY_INTERVAL_MS = 1_000;
@@ -99,7 +100,10 @@ final class MdnsSchedule {
         queryDelayMs = Math.min(queryDelayMs + QUERY_DELAY_PER_RESPONSE_MS, MAX_QUERY_DELAY_MS);
     }
 
-    /** The service may have responded to a query from behind a switch that has come back, so its peer may not know ours yet. */
+    /**
+     * The service may have responded to a query from behind a switch that has come back, so its peer may not know ours
+     * yet.
+     */
     void onServiceAppeared(long nowMs) {
         requestAnnouncement(nowMs);
         if (queryIntervalMs > SHARED_QUERY_INTERVAL_MS) {

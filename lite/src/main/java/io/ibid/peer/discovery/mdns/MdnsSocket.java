@@ -19,7 +19,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The mDNS port on one interface, for IPv4 or IPv6. It is shared with other peers and with the system's responder. Discovery thread only. */
+/**
+ * The mDNS port on one interface, for IPv4 or IPv6. It is shared with other peers and with the system's responder.
+ * Discovery thread only.
+ */
 final class MdnsSocket {
     static final int PORT = 5353;
 
@@ -143,7 +146,10 @@ final class MdnsSocket {
         }
     }
 
-    /** Linux hands an IPv6 socket the group's packets from every interface. The scope of the sender's address tells them apart. */
+    /**
+     * Linux hands an IPv6 socket the group's packets from every interface. The scope of the sender's address tells them
+     * apart.
+     */
     private boolean isFromThisInterface(InetAddress source) {
         if (source instanceof Inet6Address ipv6) {
             return ipv6.isLinkLocalAddress() ? ipv6.getScopeId() == local.index() : local.isOnLink(ipv6);

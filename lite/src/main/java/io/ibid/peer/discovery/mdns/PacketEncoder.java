@@ -5,8 +5,8 @@ import javax.jmdns.impl.DNSOutgoing;
 import javax.jmdns.impl.DNSRecord;
 
 /**
- * Encodes a message with the exact TTLs of its answers. JmDNS subtracts a record's age by the system clock, and rounds down. Peers would
- * then disagree on which services are fresh, and stop sharing their queries.
+ * Encodes a message with the exact TTLs of its answers. JmDNS subtracts a record's age by the system clock, and rounds
+ * down. Peers would then disagree on which services are fresh, and stop sharing their queries.
  */
 final class PacketEncoder {
     private static final int HEADER_BYTES = 12;
@@ -29,7 +29,9 @@ final class PacketEncoder {
         return packet.array();
     }
 
-    /** A name ends with an empty label, or with a pointer of two bytes whose first bit is set (RFC 1035, section 4.1.4). */
+    /**
+     * A name ends with an empty label, or with a pointer of two bytes whose first bit is set (RFC 1035, section 4.1.4).
+     */
     private static int endOfName(ByteBuffer packet, int start) {
         int offset = start;
         while (packet.get(offset) > 0) {

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * When the services on one interface were last announced, this peer's and foreign ones included. A service is <i>fresh</i> for half of its
- * TTL, and <i>overdue</i> from 80% of it (RFC 6762, sections 7.1 and 5.2). One that expires without a goodbye stays overdue for a while,
- * because the network between the peers may have failed. Times are monotonic. Not thread-safe.
+ * When the services on one interface were last announced, this peer's and foreign ones included. A service is
+ * <i>fresh</i> for half of its TTL, and <i>overdue</i> from 80% of it (RFC 6762, sections 7.1 and 5.2). One that
+ * expires without a goodbye stays overdue for a while, because the network between the peers may have failed. Times are
+ * monotonic. Not thread-safe.
  */
 final class ServiceCache {
     /** Queries repeat the names, so one that is no plain DNS label is not kept. */

@@ -18,8 +18,9 @@ import javax.jmdns.impl.constants.DNSRecordType;
 import javax.jmdns.impl.util.ByteWrangler;
 
 /**
- * The DNS records of this peer's service on one interface, and the packets made of them. The host gets the service's random name, which hides
- * the machine's name and makes probing for conflicts unnecessary. All records travel together, in one packet. Immutable.
+ * The DNS records of this peer's service on one interface, and the packets made of them. The host gets the service's
+ * random name, which hides the machine's name and makes probing for conflicts unnecessary. All records travel together,
+ * in one packet. Immutable.
  */
 final class ServiceRecords {
     private static final int TTL_SECONDS = 120;
@@ -77,7 +78,10 @@ final class ServiceRecords {
         return service.name();
     }
 
-    /** Asks for the services of all peers, except for as many of the known ones as one packet can list (RFC 6762, section 7.1). */
+    /**
+     * Asks for the services of all peers, except for as many of the known ones as one packet can list (RFC 6762,
+     * section 7.1).
+     */
     byte[] query(List<ServiceCache.KnownAnswer> known) throws IOException {
         DNSOutgoing query = new DNSOutgoing(DNSConstants.FLAGS_QR_QUERY);
         query.addQuestion(DNSQuestion.newQuestion(SERVICE_TYPE, DNSRecordType.TYPE_PTR, CLASS_IN, false));
@@ -107,7 +111,9 @@ final class ServiceRecords {
         return records.stream().anyMatch(record -> isAsked(record, query));
     }
 
-    /** Whether the query asks for one of these records that it does not list as known already (RFC 6762, section 7.1). */
+    /**
+     * Whether the query asks for one of these records that it does not list as known already (RFC 6762, section 7.1).
+     */
     boolean answersUnknown(MdnsMessage query) {
         return records.stream().anyMatch(record -> isAsked(record, query) && !isKnown(record, query));
     }

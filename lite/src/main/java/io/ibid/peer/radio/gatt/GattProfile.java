@@ -10,10 +10,14 @@ public final class GattProfile {
     /** Names the service, and the service data of an advertisement. */
     public static final UUID SERVICE = UUID.fromString("d0b16130-0d64-4824-8621-bbb52a7aa7c2");
 
-    /** The dialler reads a version and the PSM of the listener's L2CAP channel here. Later versions may append fields. */
+    /**
+     * The dialler reads a version and the PSM of the listener's L2CAP channel here. Later versions may append fields.
+     */
     public static final UUID INFO = UUID.fromString("d0b16131-0d64-4824-8621-bbb52a7aa7c2");
 
-    /** The dialler writes the pieces of a {@link GattStream} here without response, and the listener notifies its own. */
+    /**
+     * The dialler writes the pieces of a {@link GattStream} here without response, and the listener notifies its own.
+     */
     public static final UUID STREAM = UUID.fromString("d0b16132-0d64-4824-8621-bbb52a7aa7c2");
 
     /** The PSM of a listener that has no L2CAP channel. */
@@ -28,7 +32,10 @@ public final class GattProfile {
         return info(psm, new byte[0]);
     }
 
-    /** A device has one service for each database of each app. The present advertisement tells a dialler which one it has heard. */
+    /**
+     * A device has one service for each database of each app. The present advertisement tells a dialler which one it
+     * has heard.
+     */
     public static byte[] info(int psm, byte[] advertisement) {
         return ByteBuffer.allocate(INFO_BYTES + advertisement.length)
                 .put(VERSION)

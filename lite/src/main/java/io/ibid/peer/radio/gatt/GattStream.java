@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A byte stream over GATT's writes and notifications. These have no flow control, and systems drop them without an error. So each {@link
- * Piece} is numbered, a lasting gap ends the stream, and a sender stays within the credit of its receiver. Enhanced ATT spreads pieces
- * over several channels, so the receiver restores their order.
+ * A byte stream over GATT's writes and notifications. These have no flow control, and systems drop them without an
+ * error. So each {@link Piece} is numbered, a lasting gap ends the stream, and a sender stays within the credit of its
+ * receiver. Enhanced ATT spreads pieces over several channels, so the receiver restores their order.
  *
  * <p>One thread reads and one writes. Any thread may deliver pieces or end the stream.
  */
@@ -38,7 +38,9 @@ public final class GattStream {
     /** Android and BlueZ drop writes of about 512 bytes, whatever the MTU. */
     private static final int PIECE_BYTES_MAX = 500;
 
-    /** A fifth of a second on a usual link. Both ends derive their first credit from it, so it is part of the protocol. */
+    /**
+     * A fifth of a second on a usual link. Both ends derive their first credit from it, so it is part of the protocol.
+     */
     private static final int WINDOW_BYTES = 4_000;
 
     /** How long the reader waits for a missing piece while nothing else happens. */

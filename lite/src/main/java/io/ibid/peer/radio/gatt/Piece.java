@@ -5,7 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One GATT write or notification: two bytes of channel, one of sequence, two bits of kind, six of credit, and the payload.
+ * One GATT write or notification: two bytes of channel, one of sequence, two bits of kind, six of credit, and the
+ * payload.
  *
  * @param channel the dialler's random choice, because BlueZ sends each notification to all subscribers
  * @param sequence counts all pieces of one direction

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of attachments of one open database. Calls that take or give bytes block, and hold no more than a chunk of them; any thread
- * but the loop's.
+ * The contents of attachments of one open database. Calls that take or give bytes block, and hold no more than a chunk
+ * of them; any thread but the loop's.
  */
 public final class AttachmentStore {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -72,8 +72,8 @@ public final class AttachmentStore {
     /**
      * Takes in the content of a file.
      *
-     * @throws IbidException {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied}, naming the
-     *     file, and as {@link #add(InputStream)}
+     * @throws IbidException {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied},
+     *     naming the file, and as {@link #add(InputStream)}
      */
     public HeldContent add(Path file) {
         if (Files.isDirectory(file)) {
@@ -107,11 +107,11 @@ public final class AttachmentStore {
     }
 
     /**
-     * Takes in what the stream still gives; it is not closed. The content is durable when this returns, and stays as long as the result is
-     * open or a document has its token. What is here already is not kept twice.
+     * Takes in what the stream still gives; it is not closed. The content is durable when this returns, and stays as
+     * long as the result is open or a document has its token. What is here already is not kept twice.
      *
-     * @throws IbidException {@code store/failed-to-create-attachment} when the stream or the disk fails, and nothing is left behind then;
-     *     {@code query/execution} in the callback of a transaction that may write
+     * @throws IbidException {@code store/failed-to-create-attachment} when the stream or the disk fails, and nothing is
+     *     left behind then; {@code query/execution} in the callback of a transaction that may write
      */
     public HeldContent add(InputStream in) {
         refuseNesting.run();
@@ -145,7 +145,10 @@ public final class AttachmentStore {
         }
     }
 
-    /** As {@link #add(InputStream)}, for a client with these permissions. Its tokens for the content then give readers access. */
+    /**
+     * As {@link #add(InputStream)}, for a client with these permissions. Its tokens for the content then give readers
+     * access.
+     */
     public HeldContent add(InputStream in, Permissions uploader) {
         HeldContent content = add(in);
         try {
@@ -316,7 +319,10 @@ public final class AttachmentStore {
         return task;
     }
 
-    /** From now on, fetches every content that a document refers to. To be called at most once; a server does it by itself. */
+    /**
+     * From now on, fetches every content that a document refers to. To be called at most once; a server does it by
+     * itself.
+     */
     public void fetchAutomatically() {
         loop.execute(() -> database.listen(database.attachments().fetchAutomatically()));
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One fetch of an application. What happens is told by a thread of its own, so that a slow observer delays nobody: of the progress the newest
- * at most every 100 ms, then how it ended. Any thread.
+ * One fetch of an application. What happens is told by a thread of its own, so that a slow observer delays nobody: of
+ * the progress the newest at most every 100 ms, then how it ended. Any thread.
  */
 public final class FetchTask implements AutoCloseable {
     private static final Logger LOG = Logs.of(FetchTask.class);

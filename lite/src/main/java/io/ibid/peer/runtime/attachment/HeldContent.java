@@ -11,8 +11,8 @@ import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A content that is here and stays here until this is closed, whatever becomes of the documents with its token. One that nobody can reach any
- * more is closed by and by. Any thread.
+ * A content that is here and stays here until this is closed, whatever becomes of the documents with its token. One
+ * that nobody can reach any more is closed by and by. Any thread.
  */
 public final class HeldContent implements AutoCloseable {
     private final Content content;
@@ -46,8 +46,8 @@ public final class HeldContent implements AutoCloseable {
     /**
      * Up to {@code count} bytes, fewer at the end.
      *
-     * @throws IbidException {@code store/attachment-not-found} when this is closed or the bytes are gone, {@code store/closed}, {@code
-     *     store/backend}
+     * @throws IbidException {@code store/attachment-not-found} when this is closed or the bytes are gone,
+     *     {@code store/closed}, {@code store/backend}
      */
     public byte[] read(long offset, int count) {
         checkOpen();
@@ -76,7 +76,10 @@ public final class HeldContent implements AutoCloseable {
         }
     }
 
-    /** Closes a content that was just added and that no document will refer to, and deletes it unless somebody else needs it. */
+    /**
+     * Closes a content that was just added and that no document will refer to, and deletes it unless somebody else
+     * needs it.
+     */
     public void withdraw() {
         if (closed.compareAndSet(false, true)) {
             withdrawn.set(true);

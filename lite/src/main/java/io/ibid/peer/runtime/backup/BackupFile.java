@@ -66,9 +66,9 @@ public final class BackupFile implements Closeable {
      * Reads the whole file to verify it.
      *
      * @param key opens an encrypted backup, and encrypts the databases that are restored from any backup
-     * @throws IbidException {@code encryption/…} for an intact file that the key does not open,
-     *     {@code store/format} for a file that is no backup or of a newer version, {@code store/corrupt} for a truncated or
-     *     damaged one. The message calls the file "it"
+     * @throws IbidException {@code encryption/…} for an intact file that the key does not open, {@code store/format}
+     *     for a file that is no backup or of a newer version, {@code store/corrupt} for a truncated or damaged one. The
+     *     message calls the file "it"
      */
     public static BackupFile open(Path file, @Nullable EncryptionKey key) throws IOException {
         String checksum;
@@ -173,7 +173,9 @@ public final class BackupFile implements Closeable {
         }
     }
 
-    /** No entry's name ever becomes a path; an archive with other entries than its manifest's is refused all the same. */
+    /**
+     * No entry's name ever becomes a path; an archive with other entries than its manifest's is refused all the same.
+     */
     private void checkEntries() {
         List<String> expected = new ArrayList<>(List.of(BackupFormat.VERSION_ENTRY));
         if (isEncrypted()) {

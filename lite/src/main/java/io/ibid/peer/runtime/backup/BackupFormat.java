@@ -9,7 +9,10 @@ final class BackupFormat {
 
     static final int VERSION = 1;
 
-    /** Has the {@link #KEY_ENTRY} after the version. Each further entry is compressed with zlib, and then sealed as a stream under its name. */
+    /**
+     * Has the {@link #KEY_ENTRY} after the version. Each further entry is compressed with zlib, and then sealed as a
+     * stream under its name.
+     */
     static final int ENCRYPTED_VERSION = 2;
 
     /** The backup's own data key, wrapped by the key of its databases. */
@@ -18,12 +21,18 @@ final class BackupFormat {
     /** The last entry. */
     static final String MANIFEST_ENTRY = "manifest.json";
 
-    /** The archive's comment, which ends the file: this prefix, then the SHA-256 of all bytes before the digits, in hexadecimal. */
+    /**
+     * The archive's comment, which ends the file: this prefix, then the SHA-256 of all bytes before the digits, in
+     * hexadecimal.
+     */
     static final String CHECKSUM_PREFIX = "ibid backup sha256 ";
 
     static final int CHECKSUM_DIGITS = 64;
 
-    /** A writer that fails ends its output with this prefix and the cause, since it may have no other way to tell its reader. */
+    /**
+     * A writer that fails ends its output with this prefix and the cause, since it may have no other way to tell its
+     * reader.
+     */
     static final String FAILURE_PREFIX = "\nibid backup failed: ";
 
     /** The folder of a database that holds its keys. */
@@ -33,11 +42,17 @@ final class BackupFormat {
     static final Pattern AUTH_FILE =
             Pattern.compile("(?!place-|log-|device_key\\.copy)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
 
-    /** The paths below a database's log folder that a backup may hold: those of the audit log. None of them leads out of the folder. */
+    /**
+     * The paths below a database's log folder that a backup may hold: those of the audit log. None of them leads out of
+     * the folder.
+     */
     static final Pattern LOG_FILE =
             Pattern.compile("audit[A-Za-z0-9_.-]{0,128}(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}){0,2}");
 
-    /** Release 0.2.0 rejects any new kind of entry, so a log file is stored like a key file: under this prefix and a number. */
+    /**
+     * Release 0.2.0 rejects any new kind of entry, so a log file is stored like a key file: under this prefix and a
+     * number.
+     */
     static final String LOG_PREFIX = "log-";
 
     private BackupFormat() {}

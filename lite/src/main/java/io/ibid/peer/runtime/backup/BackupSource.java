@@ -33,7 +33,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One database at one moment, held for a backup: its store and its attachments stay as they are until this is closed. */
+/**
+ * One database at one moment, held for a backup: its store and its attachments stay as they are until this is closed.
+ */
 public final class BackupSource implements AutoCloseable {
     /** The file in the log folder to which a restore writes the content of {@link #replaceAuditLog}. */
     public static final String RESTORED_AUDIT_LOG = "audit-restored.jsonl";
@@ -105,7 +107,8 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * Locks the folder of a database that is not open. Like any opening, it first completes what a crash has interrupted.
+     * Locks the folder of a database that is not open. Like any opening, it first completes what a crash has
+     * interrupted.
      *
      * @throws IbidException {@code store/persistence-directory-locked} while the database is open
      */
@@ -162,7 +165,10 @@ public final class BackupSource implements AutoCloseable {
         isAuthFileWanted = name -> ReplicaFolder.KEY_FILES.contains(BackupFormat.AUTH_FOLDER + "/" + name);
     }
 
-    /** The backup holds this in place of the audit files in the folder, which may have entries of other databases and lack those of other servers. */
+    /**
+     * The backup holds this in place of the audit files in the folder, which may have entries of other databases and
+     * lack those of other servers.
+     */
     public void replaceAuditLog(LogContent content) {
         auditLog = content;
     }

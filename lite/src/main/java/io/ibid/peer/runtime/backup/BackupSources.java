@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Holds moments of an open database for backups. It never takes the write lock, so it delays no writer, and works on a database that is
- * read-only because its disk is full. Any thread but the loop's.
+ * Holds moments of an open database for backups. It never takes the write lock, so it delays no writer, and works on a
+ * database that is read-only because its disk is full. Any thread but the loop's.
  */
 public final class BackupSources {
     private final Database database;

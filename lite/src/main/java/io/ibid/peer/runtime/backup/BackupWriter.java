@@ -27,8 +27,8 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All attachments of a database share
- * one ZIP entry, because a ZIP writer remembers each entry until the end. One use.
+ * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All
+ * attachments of a database share one ZIP entry, because a ZIP writer remembers each entry until the end. One use.
  */
 public final class BackupWriter {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -52,16 +52,20 @@ public final class BackupWriter {
     }
 
     /**
-     * Writes the databases into the stream. Closes neither. If they have a key, which is the same for all, it encrypts the backup.
+     * Writes the databases into the stream. Closes neither. If they have a key, which is the same for all, it encrypts
+     * the backup.
      *
      * @throws IOException when the stream fails
-     * @throws IbidException when a database cannot be read; the stream then ends with the message, which {@link BackupFile} reports
+     * @throws IbidException when a database cannot be read; the stream then ends with the message, which
+     *     {@link BackupFile} reports
      */
     public static Manifest write(List<BackupSource> sources, OutputStream out) throws IOException {
         return write(sources, out, () -> {});
     }
 
-    /** @param beforeStep called before each short step of compression. It may block, to leave the processor to others */
+    /**
+     * @param beforeStep called before each short step of compression. It may block, to leave the processor to others
+     */
     public static Manifest write(List<BackupSource> sources, OutputStream out, Runnable beforeStep) throws IOException {
         try {
             return new BackupWriter(out, beforeStep).writeAll(sources);
@@ -172,7 +176,9 @@ public final class BackupWriter {
         return files[0];
     }
 
-    /** Verifies the content on the way. Unlike the store's blocks, a file has no checksum that reading it would check. */
+    /**
+     * Verifies the content on the way. Unlike the store's blocks, a file has no checksum that reading it would check.
+     */
     private void copyContent(Blobs blobs, AttachmentId id, long length, OutputStream data) throws IOException {
         ContentDigest digest = new ContentDigest();
         try (Blobs.Reading file = blobs.open(id.toString())) {

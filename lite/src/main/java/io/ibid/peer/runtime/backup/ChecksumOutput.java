@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 
-/** Buffers a stream whose last bytes are a placeholder, and replaces those with the SHA-256 of all bytes before them. One thread. */
+/**
+ * Buffers a stream whose last bytes are a placeholder, and replaces those with the SHA-256 of all bytes before them.
+ * One thread.
+ */
 final class ChecksumOutput extends OutputStream {
     static final String PLACEHOLDER = "0".repeat(CHECKSUM_DIGITS);
 

@@ -116,7 +116,10 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
                 .build());
     }
 
-    /** @throws io.ibid.core.error.IbidException if a field is missing or invalid, such as a name that would lead out of a folder */
+    /**
+     * @throws io.ibid.core.error.IbidException if a field is missing or invalid, such as a name that would lead out of
+     *     a folder
+     */
     static Manifest parse(byte[] utf8) {
         Value json = Json.parse(utf8);
         Manifest manifest = new Manifest(

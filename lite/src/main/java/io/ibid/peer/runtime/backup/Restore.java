@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.ZipException;
 
-/** Makes the databases of a backup in a data folder. All of them are built and checked before the first one gets its name. One use. */
+/**
+ * Makes the databases of a backup in a data folder. All of them are built and checked before the first one gets its
+ * name. One use.
+ */
 public final class Restore {
     private static final int BLOCK_BYTES = 64 << 10;
 
@@ -74,10 +77,12 @@ public final class Restore {
     }
 
     /**
-     * Restores each database as {@code dataFolder/ID}, or the only one as {@code dataFolder} if that is an app's {@code ditto-ID}. A failure leaves nothing behind.
+     * Restores each database as {@code dataFolder/ID}, or the only one as {@code dataFolder} if that is an app's
+     * {@code ditto-ID}. A failure leaves nothing behind.
      *
      * @return sentences about what a salvage has dropped, and those of the amendment
-     * @throws IbidException {@code io/already-exists} if the data folder has one of the databases, {@code store/corrupt} if one fails its check
+     * @throws IbidException {@code io/already-exists} if the data folder has one of the databases,
+     *     {@code store/corrupt} if one fails its check
      */
     public static List<String> run(BackupFile backup, Path dataFolder, OnDamage onDamage, Amendment amendment)
             throws IOException {

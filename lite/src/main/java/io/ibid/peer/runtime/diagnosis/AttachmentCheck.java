@@ -6,7 +6,10 @@ import io.ibid.core.store.image.BlobTable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Names the attachment contents that a server lacks and is not fetching, and an object store that cannot take them. A device fetches on demand, so it lacks none. */
+/**
+ * Names the attachment contents that a server lacks and is not fetching, and an object store that cannot take them. A
+ * device fetches on demand, so it lacks none.
+ */
 final class AttachmentCheck {
     private AttachmentCheck() {}
 

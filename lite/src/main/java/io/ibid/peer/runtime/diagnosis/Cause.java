@@ -3,8 +3,8 @@ package io.ibid.peer.runtime.diagnosis;
 import java.util.Locale;
 
 /**
- * Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public: docs/reference/diagnosis.md
- * lists them.
+ * Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public:
+ * docs/reference/diagnosis.md lists them.
  */
 public enum Cause {
     STORAGE_FAILED(

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Explains the connections that fail: those to configured addresses, those to discovered peers, and those that remote peers attempt. */
+/**
+ * Explains the connections that fail: those to configured addresses, those to discovered peers, and those that remote
+ * peers attempt.
+ */
 final class ConnectionCheck {
     /** Failures that a device which was switched off, a port scanner or a load balancer's probe causes too. */
     private static final Set<Kind> INCONCLUSIVE = EnumSet.of(
@@ -97,8 +100,8 @@ final class ConnectionCheck {
     }
 
     /**
-     * Announcements on the LAN outlive their devices, so a peer that does not respond there matters only to a peer that has nobody else. A radio
-     * has just heard its candidates.
+     * Announcements on the LAN outlive their devices, so a peer that does not respond there matters only to a peer that
+     * has nobody else. A radio has just heard its candidates.
      */
     private void checkDiscovered(CandidateStatus status) {
         String address = status.candidate().addresses().getFirst();

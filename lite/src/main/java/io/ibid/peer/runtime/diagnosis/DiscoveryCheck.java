@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why discovery on the LAN finds nobody. Discovery is on by default and networks are shared, so a peer that has a connection does
- * not complain about what else it hears, or does not hear.
+ * Explains why discovery on the LAN finds nobody. Discovery is on by default and networks are shared, so a peer that
+ * has a connection does not complain about what else it hears, or does not hear.
  */
 final class DiscoveryCheck {
     private DiscoveryCheck() {}

@@ -7,7 +7,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.status.SyncFacts.Neighbour;
 import java.util.List;
 
-/** Finds the documents that this peer may only read and cannot pass on, to a read-only neighbour that has no other source for them. */
+/**
+ * Finds the documents that this peer may only read and cannot pass on, to a read-only neighbour that has no other
+ * source for them.
+ */
 final class HandoverCheck {
     private HandoverCheck() {}
 
@@ -23,7 +26,10 @@ final class HandoverCheck {
         return neighbour.peer().grant().permissions().mayWrite(key.collection(), key.id());
     }
 
-    /** Whether the neighbour is connected to a server, or to a peer that is known to have the right to write the document. */
+    /**
+     * Whether the neighbour is connected to a server, or to a peer that is known to have the right to write the
+     * document.
+     */
     private static boolean hasOtherSource(Facts facts, Neighbour neighbour, DocumentKey key) {
         PresenceGraph.Member member = facts.graph().member(neighbour.peer().peerKey());
         if (member == null) {

@@ -25,12 +25,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the pairs of peers in one presence graph that have documents for each other, and no path on which every relay subscribes to those
- * documents and may pass them on. It finds a gap if this peer is one of its ends, or its relay.
+ * Finds the pairs of peers in one presence graph that have documents for each other, and no path on which every relay
+ * subscribes to those documents and may pass them on. It finds a gap if this peer is one of its ends, or its relay.
  *
- * <p>It reports only what is certain. Two conditions cannot be compared by their hashes, so a filtered subscription counts as too narrow
- * only if an end takes the whole collection. A relay counts as carrying everything if its subscriptions or rights are unknown, or if its
- * rules cannot be compared with those of the ends.
+ * <p>It reports only what is certain. Two conditions cannot be compared by their hashes, so a filtered subscription
+ * counts as too narrow only if an end takes the whole collection. A relay counts as carrying everything if its
+ * subscriptions or rights are unknown, or if its rules cannot be compared with those of the ends.
  */
 final class PathGaps {
 
@@ -217,8 +217,8 @@ final class PathGaps {
         }
 
         /**
-         * Searches from one end, through the peers that relay first. Returns for each node the first peer on its path that does not relay, or
-         * the start if there is none.
+         * Searches from one end, through the peers that relay first. Returns for each node the first peer on its path
+         * that does not relay, or the start if there is none.
          */
         private Map<Node, Node> blockers(Node start, Predicate<Node> isRelay) {
             Map<Node, Node> blockers = new LinkedHashMap<>(Map.of(start, start));
@@ -244,7 +244,8 @@ final class PathGaps {
         }
 
         /**
-         * The relay that keeps the sender's documents from the receiver; null if there are none, or if they arrive by way of a server.
+         * The relay that keeps the sender's documents from the receiver; null if there are none, or if they arrive by
+         * way of a server.
          *
          * @param direct the first peer between the two that does not relay
          */
@@ -266,7 +267,10 @@ final class PathGaps {
             return areSignedEntriesRelayedBy(direct) ? blocker : direct;
         }
 
-        /** What a peer only offers to the server probably matches the filter of its relay, as with a shop's sensor and its gateway. */
+        /**
+         * What a peer only offers to the server probably matches the filter of its relay, as with a shop's sensor and
+         * its gateway.
+         */
         private boolean needs(Node receiver, Node sender) {
             boolean mayMatchFilter = receiver == server && least == Interest.WHOLE && !isSubscribedBy(sender);
             return isWantedBy(receiver) && isOfferedBy(sender) && !mayMatchFilter;

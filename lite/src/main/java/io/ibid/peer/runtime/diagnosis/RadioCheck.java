@@ -7,8 +7,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Explains why a radio does not work, or hears nobody; {@link ConnectionCheck} explains the dials that fail. Radios are enabled by default, so
- * one that the user has not requested matters only if the device has it, and is alone or hears its peers on it.
+ * Explains why a radio does not work, or hears nobody; {@link ConnectionCheck} explains the dials that fail. Radios are
+ * enabled by default, so one that the user has not requested matters only if the device has it, and is alone or hears
+ * its peers on it.
  */
 final class RadioCheck {
     private final Facts facts;

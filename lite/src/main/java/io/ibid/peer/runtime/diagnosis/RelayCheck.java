@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the relays that keep documents from the peers behind them, by their subscriptions or by their permissions. A gap that the links
- * of the last seconds would close is no fault yet, and neither is one that the connection rule has had no time to close.
+ * Names the relays that keep documents from the peers behind them, by their subscriptions or by their permissions. A
+ * gap that the links of the last seconds would close is no fault yet, and neither is one that the connection rule has
+ * had no time to close.
  */
 final class RelayCheck {
 

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the sync scopes that keep a collection from a peer whose subscription names it. A server takes every collection without naming
- * any, so a scope that excludes servers counts as meant, unless another device asks that server for the collection.
+ * Finds the sync scopes that keep a collection from a peer whose subscription names it. A server takes every collection
+ * without naming any, so a scope that excludes servers counts as meant, unless another device asks that server for the
+ * collection.
  */
 final class ScopeCheck {
 
@@ -70,7 +71,10 @@ final class ScopeCheck {
         });
     }
 
-    /** A remote peer does not say which scope it has. While both have a server, that may be BigPeerOnly, and the documents may come from there. */
+    /**
+     * A remote peer does not say which scope it has. While both have a server, that may be BigPeerOnly, and the
+     * documents may come from there.
+     */
     private void checkRemoteScopes(Neighbour neighbour) {
         for (String collection : neighbour.withheld()) {
             if (wanted.contains(collection) && !sharesServerWith(neighbour)) {

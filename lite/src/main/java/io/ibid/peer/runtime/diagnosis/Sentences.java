@@ -12,7 +12,10 @@ final class Sentences {
 
     private Sentences() {}
 
-    /** Such as {@code peer "till-2" (pkAjEXJ7cn)}. Devices may have equal names, so the beginning of the key is always there. */
+    /**
+     * Such as {@code peer "till-2" (pkAjEXJ7cn)}. Devices may have equal names, so the beginning of the key is always
+     * there.
+     */
     static String peer(PeerKey key, @Nullable String deviceName) {
         String start = key.toString().substring(0, KEY_CHARS);
         return deviceName == null || deviceName.isEmpty()

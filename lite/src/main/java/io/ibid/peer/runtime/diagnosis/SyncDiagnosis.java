@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code system:sync_diagnosis}: one row for each reason why something does not sync, and none if all is well. Any thread but the loop's. */
+/**
+ * {@code system:sync_diagnosis}: one row for each reason why something does not sync, and none if all is well. Any
+ * thread but the loop's.
+ */
 public final class SyncDiagnosis implements SystemCollection {
     private final Database database;
     private final SyncState sync;

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Names the undelivered work that needs more than a connection and that no other check shows: hidden work, and refused or damaged contents. */
+/**
+ * Names the undelivered work that needs more than a connection and that no other check shows: hidden work, and refused
+ * or damaged contents.
+ */
 final class UndeliveredCheck {
     private UndeliveredCheck() {}
 

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The definitions and outboxes of a database's change feeds. Reads see only what is durable, and a write returns once it is durable. A write
- * that is interrupted may still take effect. Any thread but the loop's.
+ * The definitions and outboxes of a database's change feeds. Reads see only what is durable, and a write returns once
+ * it is durable. A write that is interrupted may still take effect. Any thread but the loop's.
  */
 public final class FeedStore {
     private final Database database;
@@ -127,12 +127,18 @@ public final class FeedStore {
         }
     }
 
-    /** Any thread. Removes what deleted feeds and overflows have left, in the background. Writes nothing if there is nothing to remove. */
+    /**
+     * Any thread. Removes what deleted feeds and overflows have left, in the background. Writes nothing if there is
+     * nothing to remove.
+     */
     public void sweepInBackground() {
         loop.execute(this::continueSweeping);
     }
 
-    /** Loop. A step fails only if the storage has failed or is closing, which the write path reports. The next opening continues. */
+    /**
+     * Loop. A step fails only if the storage has failed or is closing, which the write path reports. The next opening
+     * continues.
+     */
     private void continueSweeping() {
         if (isSweeping || calls.isClosed()) {
             return;

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code ibid_encryption} and its copy: a folder's data key, wrapped by the user's key. They count only if the {@link FormatMarker} says
- * "encrypted".
+ * The file {@code ibid_encryption} and its copy: a folder's data key, wrapped by the user's key. They count only if the
+ * {@link FormatMarker} says "encrypted".
  */
 final class DataKeyFile {
     /** More than any scheme needs. */
@@ -82,7 +82,10 @@ final class DataKeyFile {
         }
     }
 
-    /** A data key that opens neither the device key nor the store is another folder's. Those files are then intact, and must not be salvaged. */
+    /**
+     * A data key that opens neither the device key nor the store is another folder's. Those files are then intact, and
+     * must not be salvaged.
+     */
     static void requireOwnKey(Path folder, DataCipher cipher) {
         if (cipher.encrypts()
                 && !DeviceKeyFiles.isSealedWith(folder.resolve(DatabaseDirectory.AUTH), cipher)

@@ -13,8 +13,8 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Keeps the wrapped data key in an open folder. It completes both files at the opening and the closing, and in between as soon as neither is left:
- * no later process could read the writes that this one confirms. Thread-safe.
+ * Keeps the wrapped data key in an open folder. It completes both files at the opening and the closing, and in between
+ * as soon as neither is left: no later process could read the writes that this one confirms. Thread-safe.
  */
 final class DataKeyWatch implements AutoCloseable {
     private static final Logger LOG = Logs.of(DataKeyWatch.class);

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a closed database and leaves other files in its directory alone. The {@link FormatMarker} records the deletion first and is removed
- * last, so a crash never leaves a part of a database that could be opened. Needs neither a key nor free space.
+ * Deletes a closed database and leaves other files in its directory alone. The {@link FormatMarker} records the
+ * deletion first and is removed last, so a crash never leaves a part of a database that could be opened. Needs neither
+ * a key nor free space.
  */
 public final class DatabaseDeletion {
     private static final String ENTRIES =
@@ -24,8 +25,8 @@ public final class DatabaseDeletion {
     /**
      * Deletes the database, if the directory holds one, and the directory if that leaves it empty.
      *
-     * @throws IbidException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} for the directory of
-     *     another database, {@code store/format} for that of another SDK
+     * @throws IbidException {@code store/persistence-directory-locked} while the database is open,
+     *     {@code store/backend} for the directory of another database, {@code store/format} for that of another SDK
      */
     public static void delete(Path directory, String databaseId) {
         if (!FormatMarker.hasDatabase(directory)
@@ -49,7 +50,10 @@ public final class DatabaseDeletion {
         }
     }
 
-    /** A marker that names the database suffices, also in a newer format: an app that was downgraded has no other way out. */
+    /**
+     * A marker that names the database suffices, also in a newer format: an app that was downgraded has no other way
+     * out.
+     */
     private static void requireOwner(Path directory, String databaseId) {
         MarkerText marker = FormatMarker.read(directory);
         if (marker.isDamaged()

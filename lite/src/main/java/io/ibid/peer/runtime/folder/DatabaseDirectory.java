@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
- * {@code ditto_replication} disposable staging, {@code ditto_attachments} blobs, {@code ditto_auth} the device key. A database in
- * memory has a temporary one for blobs and key.
+ * {@code ditto_replication} disposable staging, {@code ditto_attachments} blobs, {@code ditto_auth} the device key. A
+ * database in memory has a temporary one for blobs and key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
     /** The directory of the durable store. */
@@ -125,7 +125,8 @@ public final class DatabaseDirectory implements AutoCloseable {
     }
 
     /**
-     * Locks a database's directory for a caller that opens the store itself, as a replica does. Creates the directory if it is absent.
+     * Locks a database's directory for a caller that opens the store itself, as a replica does. Creates the directory
+     * if it is absent.
      *
      * @throws IbidException as opening the database does
      */

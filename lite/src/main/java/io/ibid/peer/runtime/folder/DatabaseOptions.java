@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param profile how much memory the storage may use
  * @param server whether this peer is a server: it takes all user collections of every remote peer
  * @param workers threads for statements of virtual threads, units of remote peers and other blocking work
- * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this machine only
+ * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this
+ *     machine only
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
  * @param parameters system parameters by name, which win over the environment
  * @param leadership on the leader of a replicated database, what it writes through; else null
@@ -157,8 +158,8 @@ public record DatabaseOptions(
     }
 
     /**
-     * The same for a further database of a server, in a folder beside this one's. It has the small profile, because memtables lie outside the
-     * heap and its budget, and each database has its own.
+     * The same for a further database of a server, in a folder beside this one's. It has the small profile, because
+     * memtables lie outside the heap and its budget, and each database has its own.
      */
     public DatabaseOptions sibling(String id) {
         String checked = peer(null, id).databaseId();

@@ -19,7 +19,10 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 import org.slf4j.Logger;
 
-/** The P-256 key pair of one database directory: it names the device towards its remote peers. {@link DeviceKeyFiles} keeps it. */
+/**
+ * The P-256 key pair of one database directory: it names the device towards its remote peers. {@link DeviceKeyFiles}
+ * keeps it.
+ */
 public final class DeviceKey implements Signatures {
     private static final Logger LOG = Logs.of(DeviceKey.class);
 
@@ -40,8 +43,8 @@ public final class DeviceKey implements Signatures {
     }
 
     /**
-     * Reads the key pair and repairs its files, or makes one in a directory that has none. An operator asks for a new key by deleting {@code
-     * device_key}; on a device, that file is restored like any other.
+     * Reads the key pair and repairs its files, or makes one in a directory that has none. An operator asks for a new
+     * key by deleting {@code device_key}; on a device, that file is restored like any other.
      *
      * @throws IbidException {@code store/corrupt} when the key is lost, and may not be renewed
      */

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The files of a {@link DeviceKey}: {@code device_key} (PKCS#8), {@code device_key.pub} (X.509), both DER, and {@code device_key.copy}, which has
- * the public and then the private key. Any one of them may be lost. Deriving the public key proves that two keys belong together, but takes too long
- * for each opening, so it is done only when the files disagree. One use.
+ * The files of a {@link DeviceKey}: {@code device_key} (PKCS#8), {@code device_key.pub} (X.509), both DER, and
+ * {@code device_key.copy}, which has the public and then the private key. Any one of them may be lost. Deriving the
+ * public key proves that two keys belong together, but takes too long for each opening, so it is done only when the
+ * files disagree. One use.
  */
 final class DeviceKeyFiles {
     private static final Logger LOG = Logs.of(DeviceKeyFiles.class);
@@ -91,7 +92,9 @@ final class DeviceKeyFiles {
         return pair;
     }
 
-    /** Most damaged private keys are valid keys too, so one counts only if a public key confirms it, or if none could. */
+    /**
+     * Most damaged private keys are valid keys too, so one counts only if a public key confirms it, or if none could.
+     */
     private static @Nullable KeyPair choose(
             @Nullable KeyPair first, byte[] publicBytes, @Nullable KeyPair copy, byte[] copiedPublicBytes) {
         for (byte[] witness : List.of(publicBytes, copiedPublicBytes)) {
@@ -125,7 +128,10 @@ final class DeviceKeyFiles {
         }
     }
 
-    /** After a crash no old key is left that could come back: the private file goes first, and its new content completes the pair. */
+    /**
+     * After a crash no old key is left that could come back: the private file goes first, and its new content completes
+     * the pair.
+     */
     void replace(KeyPair pair) throws IOException {
         Files.deleteIfExists(directory.resolve(COPY_FILE));
         Files.deleteIfExists(directory.resolve(PRIVATE_FILE));

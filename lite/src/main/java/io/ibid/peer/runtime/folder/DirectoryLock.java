@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The right of one process to a directory. It rests on two {@link LockFile}s, so that a second process is refused even if one was removed. Releases up
- * to 0.3.0 know only {@code __ditto_lock}. Thread-safe.
+ * The right of one process to a directory. It rests on two {@link LockFile}s, so that a second process is refused even
+ * if one was removed. Releases up to 0.3.0 know only {@code __ditto_lock}. Thread-safe.
  *
- * <p>Every process that opens the directory locks that file, and creates it if it must. So while its path leads to the file that this process holds,
- * the directory is in its place and has no other writer. The {@link FolderFence} checks that. A file that is merely absent has let nobody in, and is
- * created again. If another has taken its place, this process stops writing for good.
+ * <p>Every process that opens the directory locks that file, and creates it if it must. So while its path leads to the
+ * file that this process holds, the directory is in its place and has no other writer. The {@link FolderFence} checks
+ * that. A file that is merely absent has let nobody in, and is created again. If another has taken its place, this
+ * process stops writing for good.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = Logs.of(DirectoryLock.class);
@@ -31,7 +32,10 @@ final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "__ditto_lock";
     private static final String SECOND_FILE = "ibid_owner";
 
-    /** The directories that this process has locked. Asked first, because a refused attempt that opens a file drops the system's lock. */
+    /**
+     * The directories that this process has locked. Asked first, because a refused attempt that opens a file drops the
+     * system's lock.
+     */
     private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
@@ -88,7 +92,10 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** The second file comes first, so that a process which is refused does not create the other, and so does not stop its owner. */
+    /**
+     * The second file comes first, so that a process which is refused does not create the other, and so does not stop
+     * its owner.
+     */
     private static DirectoryLock lock(Path directory, Path real) throws IOException {
         LockFile second = LockFile.acquire(directory, SECOND_FILE);
         try {
@@ -126,7 +133,10 @@ final class DirectoryLock implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Recreates the removed lock file. Returns false if the second one is gone too, as when the folder is being emptied, or if another process was faster. */
+    /**
+     * Recreates the removed lock file. Returns false if the second one is gone too, as when the folder is being
+     * emptied, or if another process was faster.
+     */
     private boolean tryToLockAgain() throws IOException {
         if (!second.stamp().isOfSameFile(FileStamp.of(second.path()))) {
             return false;
@@ -143,8 +153,9 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock and deletes its files. POSIX deletes them while they are still locked, so that no new owner loses its file. Windows deletes
-     * only closed files, and therefore never that of a new owner. A file that stays keeps nobody out.
+     * Releases the lock and deletes its files. POSIX deletes them while they are still locked, so that no new owner
+     * loses its file. Windows deletes only closed files, and therefore never that of a new owner. A file that stays
+     * keeps nobody out.
      */
     synchronized void closeAndDelete() {
         List<File> undeleted = loss != null

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put together in any order,
- * {@code NUMBER.part} while it is written from its beginning. Any thread.
+ * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put
+ * together in any order, {@code NUMBER.part} while it is written from its beginning. Any thread.
  */
 final class FileBlobs implements BlobFiles {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");

@@ -32,7 +32,9 @@ public final class FileTree {
         }
     }
 
-    /** Creates the directory, for its owner alone, and its parents, with durable names. Leaves one that exists as it is. */
+    /**
+     * Creates the directory, for its owner alone, and its parents, with durable names. Leaves one that exists as it is.
+     */
     static void create(Path directory) {
         try {
             DurableDirectory.createPrivate(directory);

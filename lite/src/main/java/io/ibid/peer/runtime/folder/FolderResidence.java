@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The place of a database's folder, told by an empty file in it that is made anew before the first write since the database was opened.
- * No copy of a file was born when the file was, so a mark that was copied fits no file: neither in a copy of the folder, nor when a backup
- * is put back, be it over the files that are there. A folder that is renamed or moved within its file system stays what it was. Where the
- * time of birth cannot be had, the file's number in the file system stands in for it; not everywhere is that the same after each start.
- * With them goes a fingerprint of the machine, for disks that are cloned block by block.
+ * The place of a database's folder, told by an empty file in it that is made anew before the first write since the
+ * database was opened. No copy of a file was born when the file was, so a mark that was copied fits no file: neither in
+ * a copy of the folder, nor when a backup is put back, be it over the files that are there. A folder that is renamed or
+ * moved within its file system stays what it was. Where the time of birth cannot be had, the file's number in the file
+ * system stands in for it; not everywhere is that the same after each start. With them goes a fingerprint of the
+ * machine, for disks that are cloned block by block.
  */
 final class FolderResidence implements Residence {
     private static final Logger log = Logs.of(FolderResidence.class);

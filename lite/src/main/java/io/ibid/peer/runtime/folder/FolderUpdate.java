@@ -18,14 +18,18 @@ import java.util.List;
 /**
  * Replaces several entries of a locked database folder atomically. One use.
  *
- * <p>The caller builds the new entries in {@code ibid_staged}. The update commits when the folder's {@link FormatMarker} records it. The
- * entries then move into place, the new marker last. After a crash, the next holder of the lock completes a committed update and discards
- * any other. Completing needs neither an engine nor free space.
+ * <p>The caller builds the new entries in {@code ibid_staged}. The update commits when the folder's
+ * {@link FormatMarker} records it. The entries then move into place, the new marker last. After a crash, the next
+ * holder of the lock completes a committed update and discards any other. Completing needs neither an engine nor free
+ * space.
  */
 final class FolderUpdate implements AutoCloseable {
     private static final String STAGED = "ibid_staged";
 
-    /** Its files are replaced one by one, because a copy of the {@link FolderResidence}'s file would change the store's identity. */
+    /**
+     * Its files are replaced one by one, because a copy of the {@link FolderResidence}'s file would change the store's
+     * identity.
+     */
     private static final String AUTH = "ditto_auth";
 
     private final Path folder;
@@ -37,7 +41,9 @@ final class FolderUpdate implements AutoCloseable {
         FileTree.create(staged);
     }
 
-    /** Returns where to build the replacement of a file or directory of the folder. The caller fsyncs what it builds. */
+    /**
+     * Returns where to build the replacement of a file or directory of the folder. The caller fsyncs what it builds.
+     */
     Path stage(String name) throws IOException {
         Path target = folder.resolve(name);
         if (Files.isSymbolicLink(target) || (Files.isDirectory(target) && isMountPoint(target))) {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is touched. {@link MarkerText} is
- * its content, and {@link MarkerRepair} rebuilds it. Releases 0.1.0 and 0.2.0 reject every format but that of RocksDB, and quote it in their error.
+ * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is
+ * touched. {@link MarkerText} is its content, and {@link MarkerRepair} rebuilds it. Releases 0.1.0 and 0.2.0 reject
+ * every format but that of RocksDB, and quote it in their error.
  */
 final class FormatMarker {
     private static final Logger LOG = Logs.of(FormatMarker.class);
@@ -133,7 +134,10 @@ final class FormatMarker {
         }
     }
 
-    /** Adds the checksum to the intact marker of an earlier release, and removes that of a deletion which such a release has overtaken. */
+    /**
+     * Adds the checksum to the intact marker of an earlier release, and removes that of a deletion which such a release
+     * has overtaken.
+     */
     static void complete(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(DELETING_FILE));

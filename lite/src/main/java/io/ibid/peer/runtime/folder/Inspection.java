@@ -24,12 +24,13 @@ public final class Inspection {
     private Inspection() {}
 
     /**
-     * Reads everything and changes nothing that a reader could see; the storage may replay its log and finish what a crash has
-     * interrupted, as any open does.
+     * Reads everything and changes nothing that a reader could see; the storage may replay its log and finish what a
+     * crash has interrupted, as any open does.
      *
      * @return what is wrong, named; empty when nothing is
-     * @throws IbidException {@code store/persistence-directory-locked} while the database is open, {@code store/format} for what this
-     *     version cannot read, {@code store/corrupt} or {@code store/backend} when the storage itself refuses its files
+     * @throws IbidException {@code store/persistence-directory-locked} while the database is open, {@code store/format}
+     *     for what this version cannot read, {@code store/corrupt} or {@code store/backend} when the storage itself
+     *     refuses its files
      */
     public static List<Finding> run(DatabaseOptions options) {
         DatabaseDirectory directory = new DatabaseDirectory(options);

@@ -17,8 +17,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts or decrypts a closed folder, or rotates its key. A rotation replaces the {@link DataKeyFile}; everything else copies the folder's
- * content in a {@link FolderUpdate}. Both are atomic, and every operation can be repeated with the same arguments after a crash.
+ * Encrypts or decrypts a closed folder, or rotates its key. A rotation replaces the {@link DataKeyFile}; everything
+ * else copies the folder's content in a {@link FolderUpdate}. Both are atomic, and every operation can be repeated with
+ * the same arguments after a crash.
  */
 public final class KeyChange {
     public enum Outcome {
@@ -53,7 +54,10 @@ public final class KeyChange {
         return locked(options, key, change -> change.encryptOrRotate(key));
     }
 
-    /** As {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do not reveal. */
+    /**
+     * As {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do not
+     * reveal.
+     */
     public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
         return locked(options, key, change -> {
             boolean hasKey = DataKeyFile.fits(change.folder, key);

@@ -5,14 +5,14 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 
 /**
- * One term as the leader of a replicated database: what the database is opened on in place of its folder's own store. The provider holds
- * the folder's lock. Thread-safe.
+ * One term as the leader of a replicated database: what the database is opened on in place of its folder's own store.
+ * The provider holds the folder's lock. Thread-safe.
  */
 public interface Leadership {
 
     /**
-     * The storage whose {@code sync} waits for the log. Once the term has ended, {@code write} fails with {@code cluster/unavailable}, and
-     * {@code sync} with {@code cluster/outcome-unknown}.
+     * The storage whose {@code sync} waits for the log. Once the term has ended, {@code write} fails with
+     * {@code cluster/unavailable}, and {@code sync} with {@code cluster/outcome-unknown}.
      */
     Storage storage();
 
@@ -23,8 +23,9 @@ public interface Leadership {
     long mark();
 
     /**
-     * Returns once the log has confirmed an entry from the mark on, and with it every batch that was written before the mark was taken. At
-     * that time, no other server had acknowledged a write that this one lacks. If no such entry is in flight, all callers share an empty one.
+     * Returns once the log has confirmed an entry from the mark on, and with it every batch that was written before the
+     * mark was taken. At that time, no other server had acknowledged a write that this one lacks. If no such entry is
+     * in flight, all callers share an empty one.
      *
      * @throws IbidException {@code cluster/unavailable} if the term ends first, or the log does not respond
      */

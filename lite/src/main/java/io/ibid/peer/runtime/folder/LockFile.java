@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An exclusive lock of the system on a file, which ends with the process however it ends.
  *
- * <p>POSIX also drops that lock when the process closes any descriptor of the file, as an app does that zips its open folder. So the file names its
- * {@link LockOwner} until it is closed, and a process that gets the system's lock still stays out while that owner lives.
+ * <p>POSIX also drops that lock when the process closes any descriptor of the file, as an app does that zips its open
+ * folder. So the file names its {@link LockOwner} until it is closed, and a process that gets the system's lock still
+ * stays out while that owner lives.
  *
  * @param content not a {@code FileChannel}, which an interrupt of the calling thread would close
- * @param isNamed whether the file names this process, which a full disk may prevent. Only the system's lock guards it then
+ * @param isNamed whether the file names this process, which a full disk may prevent. Only the system's lock guards it
+ *     then
  */
 record LockFile(Path path, RandomAccessFile content, FileLock lock, FileStamp stamp, boolean isNamed)
         implements AutoCloseable {

@@ -14,13 +14,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that a lock file names. A killed process leaves its name there, and a copy of an open folder has it too, so the name
- * alone keeps nobody out.
+ * The process that a lock file names. A killed process leaves its name there, and a copy of an open folder has it too,
+ * so the name alone keeps nobody out.
  *
  * @param signature when the process started and which file it locked; empty where that is unknown
  */
 record LockOwner(long pid, String signature) {
-    /** The text always has this length, because cutting a file off and writing it again costs a commit of the file system's journal. */
+    /**
+     * The text always has this length, because cutting a file off and writing it again costs a commit of the file
+     * system's journal.
+     */
     private static final int TEXT_BYTES = 256;
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})\\s*(.*)", Pattern.DOTALL);
@@ -50,7 +53,10 @@ record LockOwner(long pid, String signature) {
         return (text + " ".repeat(length)).substring(0, length - 1) + "\n";
     }
 
-    /** Whether this is another process that still uses the file. A dead process, a zombie, a reused id and a copied file all say no. */
+    /**
+     * Whether this is another process that still uses the file. A dead process, a zombie, a reused id and a copied file
+     * all say no.
+     */
     boolean stillHolds(Path file) throws IOException {
         if (isThisProcess()) {
             return false; // the JVM itself knows the locks of all its class loaders

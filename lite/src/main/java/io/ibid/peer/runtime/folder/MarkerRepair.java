@@ -15,7 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Rebuilds a {@link FormatMarker} that is missing, damaged or from before a conversion, from the other files of the folder. */
+/**
+ * Rebuilds a {@link FormatMarker} that is missing, damaged or from before a conversion, from the other files of the
+ * folder.
+ */
 final class MarkerRepair {
     private static final Logger LOG = Logs.of(MarkerRepair.class);
 
@@ -52,7 +55,10 @@ final class MarkerRepair {
                 folder.resolve(FormatMarker.FILE));
     }
 
-    /** Whether the files of a folder without an intact marker are those of this SDK. Ditto's own have the same folders, with other files. */
+    /**
+     * Whether the files of a folder without an intact marker are those of this SDK. Ditto's own have the same folders,
+     * with other files.
+     */
     static boolean isIbids(Path folder) {
         if (kindOfStore(folder) != null
                 || Files.exists(folder.resolve(DatabaseDirectory.AUTH + "/" + DeviceKeyFiles.PUBLIC_FILE))) {
@@ -83,7 +89,10 @@ final class MarkerRepair {
         return names == null ? List.of() : List.of(names);
     }
 
-    /** A key file alone proves nothing: a creation that was killed leaves one. An intact marker yields only to both signs. */
+    /**
+     * A key file alone proves nothing: a creation that was killed leaves one. An intact marker yields only to both
+     * signs.
+     */
     private static boolean isEncrypted(Path folder, MarkerText text) {
         boolean hasKeyFile = DataKeyFile.exists(folder);
         Boolean isSealed = DeviceKeyFiles.looksSealed(folder.resolve(DatabaseDirectory.AUTH));

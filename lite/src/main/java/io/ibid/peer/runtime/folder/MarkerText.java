@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * What a {@link FormatMarker} holds: the format, the database id, and a checksum of these two lines. Releases up to 0.3.0 neither write nor read
- * the checksum. Without it, a flipped bit could pass for a newer format or for another database.
+ * What a {@link FormatMarker} holds: the format, the database id, and a checksum of these two lines. Releases up to
+ * 0.3.0 neither write nor read the checksum. Without it, a flipped bit could pass for a newer format or for another
+ * database.
  *
  * @param format of a damaged marker, whatever its first line has
  * @param databaseId empty if the marker names none, or is damaged

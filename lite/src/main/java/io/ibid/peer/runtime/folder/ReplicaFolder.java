@@ -23,15 +23,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of a database that belongs to a cluster. Its file {@code ibid_cluster} names the cluster and the log of which the store is a
- * copy. Only that log may change the store, so outside its cluster the folder opens read-only.
+ * The folder of a database that belongs to a cluster. Its file {@code ibid_cluster} names the cluster and the log of
+ * which the store is a copy. Only that log may change the store, so outside its cluster the folder opens read-only.
  */
 public final class ReplicaFolder {
     private static final String MARKER = "ibid_cluster";
     private static final String DIVERGED = "ibid_diverged";
     static final String SET_ASIDE = "ibid_set_aside-";
     private static final String AUTH = "ditto_auth/";
-    /** The keys that identify a database. The private key follows the public one, because it says that the pair is complete. */
+    /**
+     * The keys that identify a database. The private key follows the public one, because it says that the pair is
+     * complete.
+     */
     public static final List<String> KEY_FILES =
             List.of(AUTH + DeviceKeyFiles.PUBLIC_FILE, AUTH + DeviceKeyFiles.PRIVATE_FILE, CertificateAuthority.FILE);
 
@@ -172,8 +175,8 @@ public final class ReplicaFolder {
     }
 
     /**
-     * Moves the store and the attachments of a closed replica into a data folder inside its own, and leaves an empty replica of another log.
-     * The marker changes last, so a second call completes an interrupted one.
+     * Moves the store and the attachments of a closed replica into a data folder inside its own, and leaves an empty
+     * replica of another log. The marker changes last, so a second call completes an interrupted one.
      *
      * @return that data folder, in which the old replica opens for reading
      */
@@ -205,7 +208,10 @@ public final class ReplicaFolder {
         }
     }
 
-    /** Deletes the replica of a dropped database. The marker goes last, so that the next start completes an interrupted deletion. */
+    /**
+     * Deletes the replica of a dropped database. The marker goes last, so that the next start completes an interrupted
+     * deletion.
+     */
     public static void delete(Path folder, String databaseId) {
         DatabaseDeletion.delete(folder, databaseId);
         try {

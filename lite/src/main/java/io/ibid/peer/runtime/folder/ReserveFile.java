@@ -13,15 +13,19 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * The file {@code ibid_reserve}, which holds disk space that other programs cannot take. On a full disk it is emptied for the opening and for
- * removals, which take space before they free any. It is filled again when the disk has recovered, and as far as possible at closing. Thread-safe.
+ * The file {@code ibid_reserve}, which holds disk space that other programs cannot take. On a full disk it is emptied
+ * for the opening and for removals, which take space before they free any. It is filled again when the disk has
+ * recovered, and as far as possible at closing. Thread-safe.
  */
 public final class ReserveFile implements AutoCloseable {
     private static final Logger LOG = Logs.of(ReserveFile.class);
 
     private static final String FILE = "ibid_reserve";
 
-    /** Enough to open a store and to evict a few hundred documents. On a disk with plenty of space the file has only this. */
+    /**
+     * Enough to open a store and to evict a few hundred documents. On a disk with plenty of space the file has only
+     * this.
+     */
     private static final long BYTES_MIN = 512 << 10;
 
     private static final long BYTES_MAX = 8 << 20;
@@ -103,7 +107,10 @@ public final class ReserveFile implements AutoCloseable {
         measuredAtNs = System.nanoTime();
     }
 
-    /** Fills the file with noise, because a file system may store zeros in no space. Its content is never read, so it needs no fsync. */
+    /**
+     * Fills the file with noise, because a file system may store zeros in no space. Its content is never read, so it
+     * needs no fsync.
+     */
     private void resize(long bytes) {
         long length = bytes / STEP_BYTES * STEP_BYTES;
         if (length == heldBytes) {

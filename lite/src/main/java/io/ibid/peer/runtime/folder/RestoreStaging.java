@@ -16,11 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder {@code .ibid_restore} of a data folder, in which a restore builds its databases. No database id has that name, so nothing opens
- * what a killed restore has left, and the next restore removes it.
+ * The folder {@code .ibid_restore} of a data folder, in which a restore builds its databases. No database id has that
+ * name, so nothing opens what a killed restore has left, and the next restore removes it.
  *
- * <p>Several folders cannot be renamed atomically. So a marker first records that all are verified, and a restore of the same backup that finds
- * the marker only completes the renames. The first database, which lists a server's others, is renamed last.
+ * <p>Several folders cannot be renamed atomically. So a marker first records that all are verified, and a restore of
+ * the same backup that finds the marker only completes the renames. The first database, which lists a server's others,
+ * is renamed last.
  */
 public final class RestoreStaging implements AutoCloseable {
     public static final String FOLDER = ".ibid_restore";

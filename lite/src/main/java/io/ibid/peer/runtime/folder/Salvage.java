@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 /**
  * Replaces the store of a damaged folder with a new one that holds what is whole. One use.
  *
- * <p>Nothing is deleted: the old store moves to {@code ibid_damaged-N}, together with links to the attachment files. The new store is built
- * beside the old one and takes its place last, so a salvage that fails or is killed can be run again.
+ * <p>Nothing is deleted: the old store moves to {@code ibid_damaged-N}, together with links to the attachment files.
+ * The new store is built beside the old one and takes its place last, so a salvage that fails or is killed can be run
+ * again.
  */
 public final class Salvage {
     private static final String STORE = DatabaseDirectory.STORE;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Writes what a salvage reports into a directory: {@code report.txt}, and {@code rescued-N.jsonl} for each collection. One thread. */
+/**
+ * Writes what a salvage reports into a directory: {@code report.txt}, and {@code rescued-N.jsonl} for each collection.
+ * One thread.
+ */
 final class SalvageFiles implements SalvageReport, Closeable {
     private final Path directory;
     private final DataCipher cipher;

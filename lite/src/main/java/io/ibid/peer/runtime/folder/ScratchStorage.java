@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and opening a second
- * store would double the time and memory of a start. Any thread.
+ * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and
+ * opening a second store would double the time and memory of a start. Any thread.
  */
 final class ScratchStorage implements Storage {
     private static final Logger LOG = Logs.of(ScratchStorage.class);

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encrypted attachment files. The name is sealed too, because it is a hash of the content. Thread-safe.
  *
- * <p>A file is a header and one message for each chunk of 64 KiB. A chunk is bound to its number and to the file's id, and the header binds that
- * id to the name, which a new attachment has only at its end. A download knows its name from the start, and uses a hash of it as the id.
+ * <p>A file is a header and one message for each chunk of 64 KiB. A chunk is bound to its number and to the file's id,
+ * and the header binds that id to the name, which a new attachment has only at its end. A download knows its name from
+ * the start, and uses a hash of it as the id.
  */
 public final class SealedBlobs implements FolderBlobs {
     /** That of a download, which writes whole chunks in any order. */

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 
-/** The files of a locked folder besides its store and attachments: keys and hints, which are sealed whole, and logs, which are sealed by line. */
+/**
+ * The files of a locked folder besides its store and attachments: keys and hints, which are sealed whole, and logs,
+ * which are sealed by line.
+ */
 public record SideFiles(Path folder, DataCipher cipher) {
     private static final Logger LOG = Logs.of(SideFiles.class);
     private static final List<String> FOLDERS = List.of("ditto_auth", "ditto_system_info", LogRouter.FOLDER);
@@ -137,7 +140,10 @@ public record SideFiles(Path folder, DataCipher cipher) {
         }
     }
 
-    /** Moves the damaged files to {@code kept}, and leaves the intact lines of a log in place. Only an operator may give up the CA. */
+    /**
+     * Moves the damaged files to {@code kept}, and leaves the intact lines of a log in place. Only an operator may give
+     * up the CA.
+     */
     void salvage(Path kept, Consumer<String> losses) throws IOException {
         for (Path file : damaged()) {
             if (file.endsWith(CertificateAuthority.FILE)) {

@@ -61,7 +61,10 @@ public enum StoreKind {
         return FormatMarker.kind(folder);
     }
 
-    /** The store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if the program has it. */
+    /**
+     * The store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if the
+     * program has it.
+     */
     static StoreKind forNewFolder(DatabaseOptions options) {
         if (options.encryptionKey() != null) {
             return SORTED_FILES;

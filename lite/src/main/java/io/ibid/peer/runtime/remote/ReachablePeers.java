@@ -19,7 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The collection {@code system:peers}: the peers that this one can reach, with what they have reported about themselves. */
+/**
+ * The collection {@code system:peers}: the peers that this one can reach, with what they have reported about
+ * themselves.
+ */
 public record ReachablePeers(Database database) implements SystemCollection {
     /** Pairs of field names: in {@code system:peers}, and in the document that a device writes about itself. */
     private static final String[][] REPORTED_FIELDS = {

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Runs the remote queries that this device receives, on threads of its own, so that a slow query delays neither sync nor the application. The
- * queue needs no bound here, because {@link io.ibid.core.remote.RemoteQueries} limits the running requests of each server, and
- * {@link io.ibid.core.remote.RoutedQueries} the tunnels.
+ * Runs the remote queries that this device receives, on threads of its own, so that a slow query delays neither sync
+ * nor the application. The queue needs no bound here, because {@link io.ibid.core.remote.RemoteQueries} limits the
+ * running requests of each server, and {@link io.ibid.core.remote.RoutedQueries} the tunnels.
  */
 public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable {
     private static final int THREADS = 2;

@@ -1,4 +1,7 @@
-/** Remote queries: {@code RemoteQueryClient} sends them from a server, and {@code RemoteQueryExecutor} runs them on a device. */
+/**
+ * Remote queries: {@code RemoteQueryClient} sends them from a server, and {@code RemoteQueryExecutor} runs them on a
+ * device.
+ */
 @NullMarked
 package io.ibid.peer.runtime.remote;
 

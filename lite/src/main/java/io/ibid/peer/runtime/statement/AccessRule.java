@@ -3,14 +3,20 @@ package io.ibid.peer.runtime.statement;
 import io.ibid.core.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
-/** What a credential needs for a route, a statement or a collection: a least role, and a condition on its permissions. See {@link AccessRules}. */
+/**
+ * What a credential needs for a route, a statement or a collection: a least role, and a condition on its permissions.
+ * See {@link AccessRules}.
+ */
 public enum AccessRule {
     NONE,
     /** The permissions then decide about each document. */
     READ,
     /** For what belongs to no document, so that permissions cannot select from it. */
     READ_ALL,
-    /** For what devices never sync: remote queries, logs, support bundles and reports. Every admin has these permissions. */
+    /**
+     * For what devices never sync: remote queries, logs, support bundles and reports. Every admin has these
+     * permissions.
+     */
     DIAGNOSTICS,
     /** The permissions then decide about each document. */
     WRITE,

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The one table of who may do what: the {@link AccessRule} of every route, kind of statement, and collection that has one. The server's
- * dispatcher applies it to routes, and {@link Rights} to statements. {@code AccessRulesTest} compares the manual with it.
+ * The one table of who may do what: the {@link AccessRule} of every route, kind of statement, and collection that has
+ * one. The server's dispatcher applies it to routes, and {@link Rights} to statements. {@code AccessRulesTest} compares
+ * the manual with it.
  */
 public final class AccessRules {
     /** To insert into a {@code system:} collection, or delete from one. */

@@ -10,7 +10,10 @@ import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.runtime.thread.Loop;
 import java.util.function.Function;
 
-/** Runs the statements about the database itself: its parameters, indexes and support bundles. Any thread but the loop's. */
+/**
+ * Runs the statements about the database itself: its parameters, indexes and support bundles. Any thread but the
+ * loop's.
+ */
 public final class Administration {
     private final Database database;
     private final Settings settings;

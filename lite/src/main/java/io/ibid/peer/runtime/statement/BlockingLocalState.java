@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link LocalState} of an open database. Any thread may read. A write blocks until it is durable, so the loop must not write here. */
+/**
+ * The {@link LocalState} of an open database. Any thread may read. A write blocks until it is durable, so the loop must
+ * not write here.
+ */
 public final class BlockingLocalState {
     private final LocalState state;
     private final Loop loop;
@@ -50,7 +53,8 @@ public final class BlockingLocalState {
     /**
      * Writes several entries atomically.
      *
-     * @throws IbidException {@code validation/invalid} when the state would exceed its limit, {@code store/backend}, {@code store/closed}
+     * @throws IbidException {@code validation/invalid} when the state would exceed its limit, {@code store/backend},
+     *     {@code store/closed}
      */
     public void update(LocalState.Update update) {
         awaitDurable(done -> state.update(update, done));

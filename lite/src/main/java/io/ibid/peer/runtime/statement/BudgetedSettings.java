@@ -7,7 +7,10 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** The settings as a database's own administrator may change them: the heap is shared, so only the operator can give one database more. */
+/**
+ * The settings as a database's own administrator may change them: the heap is shared, so only the operator can give one
+ * database more.
+ */
 record BudgetedSettings(Settings settings, long budgetMb) implements Settings {
     @Override
     public Setting set(String name, Value value) {

@@ -2,7 +2,9 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.memory.MemoryAccount;
 
-/** The memory of one statement of a server's client. The client's share decides, and the database's accounts only count. */
+/**
+ * The memory of one statement of a server's client. The client's share decides, and the database's accounts only count.
+ */
 final class ClientMemory implements MemoryPool {
     private static final String REMEDY = "narrow the WHERE clause or add a LIMIT";
 

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that was run. The rows of a SELECT stream from the snapshot it ran at and hold it until closed; a mutation is durable
- * and published when its execution exists. Confined to one caller.
+ * A statement that was run. The rows of a SELECT stream from the snapshot it ran at and hold it until closed; a
+ * mutation is durable and published when its execution exists. Confined to one caller.
  */
 public final class Execution implements AutoCloseable {
     private final Result result;

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * The time for which one transaction has the write lock: as long as a statement of it runs, and between two statements until {@code
- * transaction_idle_timeout_seconds} are over. Then another thread takes the lock away, and the callback hears of it when it next executes
- * something, or at its end. Any thread.
+ * The time for which one transaction has the write lock: as long as a statement of it runs, and between two statements
+ * until {@code transaction_idle_timeout_seconds} are over. Then another thread takes the lock away, and the callback
+ * hears of it when it next executes something, or at its end. Any thread.
  */
 public final class Lease {
     private static final int EXPIRED = -1;

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes on behalf of the calling thread. A caller that gets the write lock decides and writes its statement, and then the single statements
- * of other callers queued behind it. If there are none, it also runs the fsync, unless another thread does. A caller whose statement an earlier
- * lock holder has run only waits for the outcome.
+ * Writes on behalf of the calling thread. A caller that gets the write lock decides and writes its statement, and then
+ * the single statements of other callers queued behind it. If there are none, it also runs the fsync, unless another
+ * thread does. A caller whose statement an earlier lock holder has run only waits for the outcome.
  */
 public final class LocalWriter {
     private final Database database;
@@ -28,7 +28,8 @@ public final class LocalWriter {
     }
 
     /**
-     * Runs one short decision to its durable end, on whichever thread holds the write lock. Not to be called from a task of the loop.
+     * Runs one short decision to its durable end, on whichever thread holds the write lock. Not to be called from a
+     * task of the loop.
      *
      * @param who writes, for the log
      */

@@ -2,7 +2,10 @@ package io.ibid.peer.runtime.statement;
 
 import org.jspecify.annotations.Nullable;
 
-/** The part of the processors, the write lock and the memory that one client's statements get. A server's admission control implements it. */
+/**
+ * The part of the processors, the write lock and the memory that one client's statements get. A server's admission
+ * control implements it.
+ */
 public interface ResourceShare {
     /** For a caller that shares the process with nobody. */
     ResourceShare ALL = new ResourceShare() {};
@@ -17,7 +20,10 @@ public interface ResourceShare {
         return Turn.FREE;
     }
 
-    /** A single mutation has done its work, and now only waits until it is durable. Called by the holder of the write lock. */
+    /**
+     * A single mutation has done its work, and now only waits until it is durable. Called by the holder of the write
+     * lock.
+     */
     default void onAwaitingDurability() {}
 
     /** Null if the statements draw directly on the budget of the process. */
@@ -35,8 +41,8 @@ public interface ResourceShare {
         Turn FREE = () -> true;
 
         /**
-         * Asked before the work and every few rows. Blocks briefly and returns false while others have their turn, so that the caller can
-         * check its deadline and ask again.
+         * Asked before the work and every few rows. Blocks briefly and returns false while others have their turn, so
+         * that the caller can check its deadline and ask again.
          *
          * @throws WriteLockTimeout if the statement must give up the write lock
          */

@@ -21,7 +21,8 @@ public record Rights(boolean server, boolean inMemory) {
     /**
      * Returns the statement as this caller may run it.
      *
-     * @throws IbidException {@code query/unsupported} or {@code query/permission-denied}, saying who may, or what to use instead
+     * @throws IbidException {@code query/unsupported} or {@code query/permission-denied}, saying who may, or what to
+     *     use instead
      */
     Statement authorize(Statement statement, ExecuteOptions how) {
         Permissions permissions = how.permissions();

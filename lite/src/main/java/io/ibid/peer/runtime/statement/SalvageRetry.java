@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Repeats a statement that has met damage once the device has salvaged its store, so that the app sees no error. Any thread but the loop's. */
+/**
+ * Repeats a statement that has met damage once the device has salvaged its store, so that the app sees no error. Any
+ * thread but the loop's.
+ */
 public final class SalvageRetry {
     private static final long POLL_MS = 100;
 

@@ -12,8 +12,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * What the remote query of a small peer may read on this device: the collections that sync would send to it, and the state of sync. Logs and
- * the history of statements are left out, because they can quote any document.
+ * What the remote query of a small peer may read on this device: the collections that sync would send to it, and the
+ * state of sync. Logs and the history of statements are left out, because they can quote any document.
  */
 record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
     private static final List<String> SYSTEM_NAMES = AccessRules.systemCollectionsOfSmallPeers();
@@ -21,7 +21,8 @@ record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
     /**
      * Returns the statement as a small peer may run it.
      *
-     * @throws IbidException {@code query/permission-denied} if it needs more, so that no empty result passes for an empty collection
+     * @throws IbidException {@code query/permission-denied} if it needs more, so that no empty result passes for an
+     *     empty collection
      */
     Statement restrict(Statement statement) {
         if (statement.carries() != StatementKind.SELECT) {

@@ -9,11 +9,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that the running statements of a database share. It follows the heap unless {@code dql_total_memory_mb} is set: the
- * setting replaces the heap's share for working memory, and raises the share for results if it is larger. Any thread.
+ * The memory that the running statements of a database share. It follows the heap unless {@code dql_total_memory_mb} is
+ * set: the setting replaces the heap's share for working memory, and raises the share for results if it is larger. Any
+ * thread.
  */
 final class StatementMemory implements MemoryPool {
-    /** Every statement gets this much even when the budget is used up, so that large work elsewhere does not fail small writes. */
+    /**
+     * Every statement gets this much even when the budget is used up, so that large work elsewhere does not fail small
+     * writes.
+     */
     static final long GUARANTEED_BYTES = 64 << 10;
 
     private final MemoryAccount work;
@@ -29,7 +33,10 @@ final class StatementMemory implements MemoryPool {
         this.configuredBytes = configuredBytes;
     }
 
-    /** What one statement with this share draws on. A database whose setting exceeds the heap's share has a budget of its own. */
+    /**
+     * What one statement with this share draws on. A database whose setting exceeds the heap's share has a budget of
+     * its own.
+     */
     MemoryPool within(ResourceShare share) {
         ResourceShare.Memory client = share.memory();
         long configured = configuredBytes.getAsLong();

@@ -14,8 +14,9 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a statement that is prepared and authorized. Its owner calls the method for its {@link #kind}, and does all waiting. The run is in
- * {@code system:active_requests} until {@link #finish}, {@link #fail} or the last row of a read. One thread at a time.
+ * One run of a statement that is prepared and authorized. Its owner calls the method for its {@link #kind}, and does
+ * all waiting. The run is in {@code system:active_requests} until {@link #finish}, {@link #fail} or the last row of a
+ * read. One thread at a time.
  */
 public final class StatementRun {
     private final StatementRunner runner;

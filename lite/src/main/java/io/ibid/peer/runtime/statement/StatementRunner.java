@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits, so browsers use it too. Any thread. */
+/**
+ * Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits, so browsers
+ * use it too. Any thread.
+ */
 public final class StatementRunner {
     /** Provides the stack that the preparation of a deeply nested statement needs. */
     public interface Preparer {

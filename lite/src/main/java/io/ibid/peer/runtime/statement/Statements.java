@@ -237,7 +237,8 @@ public final class Statements {
     }
 
     /**
-     * Runs {@code body} as the only writer; false undoes what it did. Gives the commit, or the newest one when nothing changed.
+     * Runs {@code body} as the only writer; false undoes what it did. Gives the commit, or the newest one when nothing
+     * changed.
      *
      * @param lease for how long; null: the body is short, and other threads may run it
      */
@@ -272,7 +273,10 @@ public final class Statements {
         return inTransaction.get();
     }
 
-    /** Runs something that the callback of a transaction that may write waits for: to write beside the transaction is refused there. */
+    /**
+     * Runs something that the callback of a transaction that may write waits for: to write beside the transaction is
+     * refused there.
+     */
     public <T> T asPartOfTransaction(Callable<T> part) throws Exception {
         boolean before = inTransaction.get();
         inTransaction.set(true);

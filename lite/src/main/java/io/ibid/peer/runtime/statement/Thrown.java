@@ -1,8 +1,8 @@
 package io.ibid.peer.runtime.statement;
 
 /**
- * Passes on what a callback threw, whatever it is. Lambdas declare no exceptions, but other languages on the JVM and generic code
- * throw checked ones through them all the same.
+ * Passes on what a callback threw, whatever it is. Lambdas declare no exceptions, but other languages on the JVM and
+ * generic code throw checked ones through them all the same.
  */
 final class Thrown {
     private Thrown() {}

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How one transaction is run.
  *
- * @param readOnly it reads one snapshot, beside all others, and its mutations are refused with {@code store/transaction-read-only}
+ * @param readOnly it reads one snapshot, beside all others, and its mutations are refused with
+ *     {@code store/transaction-read-only}
  * @param hint how the log calls it when it takes long
  */
 public record TransactionOptions(boolean readOnly, @Nullable String hint) {

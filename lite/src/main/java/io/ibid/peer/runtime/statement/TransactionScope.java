@@ -9,8 +9,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the callback of a transaction executes its statements with. Its statements see each other's writes; nobody else sees any
- * before the commit. Confined to the callback's thread and to the time of the callback.
+ * What the callback of a transaction executes its statements with. Its statements see each other's writes; nobody else
+ * sees any before the commit. Confined to the callback's thread and to the time of the callback.
  */
 public final class TransactionScope {
 
@@ -60,11 +60,12 @@ public final class TransactionScope {
     }
 
     /**
-     * Runs one statement; the caller closes the result. A statement that fails leaves the transaction as it was before it.
+     * Runs one statement; the caller closes the result. A statement that fails leaves the transaction as it was before
+     * it.
      *
      * @throws IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
-     *     before, {@code store/transaction-read-only} for a mutation when it only reads, {@code
-     *     query/unsupported} for indexes and settings, and whatever is wrong with the statement
+     *     before, {@code store/transaction-read-only} for a mutation when it only reads, {@code query/unsupported} for
+     *     indexes and settings, and whatever is wrong with the statement
      */
     public Result execute(String statement, Value.Struct arguments, ExecuteOptions options) {
         StatementRun run = runner.begin(statement, arguments, options);

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the requests for support bundles as documents of a collection that never syncs. A document keeps its archive from the attachments'
- * garbage collection, and lets the request rate be counted across restarts.
+ * Stores the requests for support bundles as documents of a collection that never syncs. A document keeps its archive
+ * from the attachments' garbage collection, and lets the request rate be counted across restarts.
  */
 final class BundleTable {
     private static final String SELECT = "SELECT * FROM " + SUPPORT_BUNDLES + " ORDER BY _id";

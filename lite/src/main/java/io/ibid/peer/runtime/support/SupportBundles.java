@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Builds support bundles within the limits of the {@code support_bundle_*} parameters, and is {@code system:support_bundles}. Thread-safe. */
+/**
+ * Builds support bundles within the limits of the {@code support_bundle_*} parameters, and is
+ * {@code system:support_bundles}. Thread-safe.
+ */
 public final class SupportBundles implements SystemCollection {
     private final Database database;
     private final AttachmentStore attachments;
@@ -71,9 +74,11 @@ public final class SupportBundles implements SystemCollection {
     }
 
     /**
-     * Builds a bundle, and returns its row once it is durable. A bundle that a server has asked for is also uploaded to it.
+     * Builds a bundle, and returns its row once it is durable. A bundle that a server has asked for is also uploaded to
+     * it.
      *
-     * @throws IbidException {@code query/execution} while another bundle is being built, beyond the request rate, and after the timeout
+     * @throws IbidException {@code query/execution} while another bundle is being built, beyond the request rate, and
+     *     after the timeout
      */
     public Value.Struct request(Value.Struct metadata, Caller caller) {
         if (!building.tryAcquire()) {

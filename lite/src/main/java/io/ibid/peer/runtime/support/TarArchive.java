@@ -6,7 +6,9 @@ import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** Builds a POSIX ustar archive in memory. It holds regular files with short ASCII names, readable by their owner only. */
+/**
+ * Builds a POSIX ustar archive in memory. It holds regular files with short ASCII names, readable by their owner only.
+ */
 final class TarArchive {
     private static final int BLOCK_BYTES = 512;
 

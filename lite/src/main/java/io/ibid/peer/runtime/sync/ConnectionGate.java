@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the application about each connection before it is used, in both directions. Stops reading from the link until there is an
- * answer, and then hands on the frames that had arrived or closes the link. Sessions know nothing of it. Loop, but for {@link #ask}.
+ * Asks the application about each connection before it is used, in both directions. Stops reading from the link until
+ * there is an answer, and then hands on the frames that had arrived or closes the link. Sessions know nothing of it.
+ * Loop, but for {@link #ask}.
  */
 public final class ConnectionGate implements Links {
     private static final Logger log = Logs.of(ConnectionGate.class);
@@ -67,7 +68,10 @@ public final class ConnectionGate implements Links {
     /** What the first frame of a remote peer says of it. */
     private record Hello(String peerKey, String metadata) {
 
-        /** Null when the frame is no HELLO, or the link rejects its credential: the application is asked about authenticated peers only. */
+        /**
+         * Null when the frame is no HELLO, or the link rejects its credential: the application is asked about
+         * authenticated peers only.
+         */
         static @Nullable Hello of(byte[] frame, Link link) {
             try {
                 FrameReader reader = new FrameReader();

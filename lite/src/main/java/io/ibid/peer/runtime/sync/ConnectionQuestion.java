@@ -8,7 +8,8 @@ public interface ConnectionQuestion {
 
     /**
      * @param transport as in {@link io.ibid.core.env.Link#transport}
-     * @param metadata what the remote peer's application tells of itself, as JSON; empty when it tells nothing. Unchecked
+     * @param metadata what the remote peer's application tells of itself, as JSON; empty when it tells nothing.
+     *     Unchecked
      */
     void ask(String peerKey, String transport, String metadata, Consumer<Boolean> answer);
 }

@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The local network as a transport of one database: keeps a port open for discovered peers, runs {@link Discovery}, and hands the peers that
- * are heard, remembered or listed to the connection chooser.
+ * The local network as a transport of one database: keeps a port open for discovered peers, runs {@link Discovery}, and
+ * hands the peers that are heard, remembered or listed to the connection chooser.
  *
- * <p>Whatever changes (the settings, the credential, a neighbour), {@link #reconcile} compares what should run with what does. A thread
- * repeats that every second, or rarely in the background profile, because certificates and announcements expire and a port that was taken may become free. Any thread but the
- * loop's.
+ * <p>Whatever changes (the settings, the credential, a neighbour), {@link #reconcile} compares what should run with
+ * what does. A thread repeats that every second, or rarely in the background profile, because certificates and
+ * announcements expire and a port that was taken may become free. Any thread but the loop's.
  */
 final class Lan {
     private static final Logger LOG = Logs.of(Lan.class);

@@ -9,7 +9,10 @@ import io.ibid.peer.runtime.thread.Loop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What others are told about this device, and what it knows of them. Any thread; has no effect once the database is closed. */
+/**
+ * What others are told about this device, and what it knows of them. Any thread; has no effect once the database is
+ * closed.
+ */
 public final class Mesh {
     private final Database database;
     private final Loop loop;

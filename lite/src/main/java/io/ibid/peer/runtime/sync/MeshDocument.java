@@ -28,9 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the document of {@code GET /api/v5/mesh} (docs/reference/http.md). It joins the presence graph, {@code system:sync_peers} and the
- * devices' small
- * peer info. Any thread but the loop's.
+ * Builds the document of {@code GET /api/v5/mesh} (docs/reference/http.md). It joins the presence graph,
+ * {@code system:sync_peers} and the devices' small peer info. Any thread but the loop's.
  */
 final class MeshDocument {
     private final SortedMap<String, Node> nodes = new TreeMap<>();

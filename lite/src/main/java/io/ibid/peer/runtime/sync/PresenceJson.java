@@ -16,7 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The presence graph as JSON, for the SDK and for HTTP: fixed keys in a fixed order, no blanks, unknown things as null. */
+/**
+ * The presence graph as JSON, for the SDK and for HTTP: fixed keys in a fixed order, no blanks, unknown things as null.
+ */
 public final class PresenceJson {
 
     /**
@@ -44,7 +46,8 @@ public final class PresenceJson {
     /**
      * The remote peers of a mesh.
      *
-     * @param identityMetadata what the links have proved about their peers; the others are shown with their attestations
+     * @param identityMetadata what the links have proved about their peers; the others are shown with their
+     *     attestations
      */
     public static List<Peer> others(PresenceGraph mesh, Function<PeerKey, Value.Struct> identityMetadata) {
         return mesh.others().stream()

@@ -84,7 +84,10 @@ public final class PublishedLogin {
         return phase instanceof Phase.Failed(IbidException cause) ? cause : null;
     }
 
-    /** The user to show as logged in, given a valid login's user and the device's credential: the former user or nobody, until it has taken effect. */
+    /**
+     * The user to show as logged in, given a valid login's user and the device's credential: the former user or nobody,
+     * until it has taken effect.
+     */
     public @Nullable String userInEffect(String loggedIn, @Nullable LoginCredential present) {
         return isApplied() && Objects.equals(credential, present) ? loggedIn : userInEffect();
     }

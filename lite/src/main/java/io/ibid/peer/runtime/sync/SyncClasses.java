@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * Loads and verifies the classes of a sync session in the background, once for each process. Otherwise the first session does that step by
- * step, while the remote peer waits. No class of Ibid is initialized and none of its code runs, so this cannot deadlock with other threads.
+ * Loads and verifies the classes of a sync session in the background, once for each process. Otherwise the first
+ * session does that step by step, while the remote peer waits. No class of Ibid is initialized and none of its code
+ * runs, so this cannot deadlock with other threads.
  */
 public final class SyncClasses {
     private static final Logger LOG = Logs.of(SyncClasses.class);

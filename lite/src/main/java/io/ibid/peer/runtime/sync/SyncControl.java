@@ -60,7 +60,10 @@ public final class SyncControl implements SyncState {
     /** A loop that has ended runs no more tasks, so a wait for one looks at the phase this often. */
     private static final long CLOSE_CHECK_MS = 100;
 
-    /** STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait for it. */
+    /**
+     * STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait
+     * for it.
+     */
     private enum Phase {
         STOPPED,
         ACTIVE,
@@ -116,7 +119,9 @@ public final class SyncControl implements SyncState {
         transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }
 
-    /** Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order. */
+    /**
+     * Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order.
+     */
     private void publishCredential() {
         synchronized (publishing) {
             PublishedLogin next = published.next(transport.credential());
@@ -153,12 +158,18 @@ public final class SyncControl implements SyncState {
         }
     }
 
-    /** The user to show as logged in, given the user of a valid login: the former user or nobody, until that login has taken effect. */
+    /**
+     * The user to show as logged in, given the user of a valid login: the former user or nobody, until that login has
+     * taken effect.
+     */
     public @Nullable String userInEffect(String loggedIn) {
         return published.userInEffect(loggedIn, transport.credential());
     }
 
-    /** Discards the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
+    /**
+     * Discards the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the
+     * caller may hold.
+     */
     public void logOut(ServerAddress server) {
         logins().forget(server);
         synchronized (this) {
@@ -174,10 +185,12 @@ public final class SyncControl implements SyncState {
     }
 
     /**
-     * Gives this server a certificate with the server role, so that devices which have logged in can connect to its peer port, also from
-     * other machines. Call it before {@link #start}, and again when an argument changes, which restarts all sessions.
+     * Gives this server a certificate with the server role, so that devices which have logged in can connect to its
+     * peer port, also from other machines. Call it before {@link #start}, and again when an argument changes, which
+     * restarts all sessions.
      *
-     * @param requiresCredentials whether peers on loopback need a certificate too, as they do when a provider is configured
+     * @param requiresCredentials whether peers on loopback need a certificate too, as they do when a provider is
+     *     configured
      */
     public void actAsServer(Authorities authorities, boolean requiresCredentials) {
         CertificateAuthority authority = authorities.oldest();
@@ -192,7 +205,10 @@ public final class SyncControl implements SyncState {
         transport.actAsServer(authorities, requiresCredentials);
     }
 
-    /** Makes this server a regional one, whose upstream are the addresses that it dials. Call it before {@link #start} and any statement. */
+    /**
+     * Makes this server a regional one, whose upstream are the addresses that it dials. Call it before {@link #start}
+     * and any statement.
+     */
     public void actAsRegionalServer() {
         onLoop(database.sync()::actAsRegionalServer);
     }
@@ -221,7 +237,8 @@ public final class SyncControl implements SyncState {
     /**
      * Adds a transport of the application's own, which is dialled while sync is active.
      *
-     * @throws IbidException {@code transport/identity-required} without a shared key or a server; {@code validation/invalid} if its name is taken
+     * @throws IbidException {@code transport/identity-required} without a shared key or a server;
+     *     {@code validation/invalid} if its name is taken
      */
     public synchronized void addTransport(CustomTransport custom) {
         if (phase == Phase.CLOSED) {
@@ -245,7 +262,10 @@ public final class SyncControl implements SyncState {
         }
     }
 
-    /** What the identity service says about a peer that is connected directly, or waits for approval; empty for any other. Any thread. */
+    /**
+     * What the identity service says about a peer that is connected directly, or waits for approval; empty for any
+     * other. Any thread.
+     */
     public Value.Struct identityMetadata(PeerKey peer) {
         return identityMetadata().apply(peer);
     }
@@ -261,7 +281,10 @@ public final class SyncControl implements SyncState {
         return credential == null ? Value.Struct.EMPTY : credential.grant().metadata();
     }
 
-    /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
+    /**
+     * Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the
+     * first login.
+     */
     public void trustServers(TrustedCertificates trust) {
         transport.trustServers(trust);
     }
@@ -287,7 +310,9 @@ public final class SyncControl implements SyncState {
         gate.ask(question);
     }
 
-    /** Records that the application is set up to sync, so that EVICT retains unsynced changes even before sync starts. */
+    /**
+     * Records that the application is set up to sync, so that EVICT retains unsynced changes even before sync starts.
+     */
     public void expectRemotePeer(boolean isServer) {
         if (isServer) {
             database.sync().deliveries().expectServer();
@@ -300,9 +325,10 @@ public final class SyncControl implements SyncState {
      * Opens the ports, then dials. Nothing is sent or received before this call. No effect while active.
      *
      * @param listen {@code host:port} to accept remote peers on; port 0 means any free one
-     * @param connect {@code host:port} of remote peers, and URLs of servers (see {@link #logins}), to keep a connection to
-     * @throws IbidException {@code transport/listen-failed}, {@code transport/identity-required} or {@code validation/invalid}, naming the
-     *     address; no port stays open then
+     * @param connect {@code host:port} of remote peers, and URLs of servers (see {@link #logins}), to keep a connection
+     *     to
+     * @throws IbidException {@code transport/listen-failed}, {@code transport/identity-required} or
+     *     {@code validation/invalid}, naming the address; no port stays open then
      */
     public void start(List<String> listen, List<String> connect) {
         activate(listen, connect);
@@ -374,8 +400,8 @@ public final class SyncControl implements SyncState {
     }
 
     /**
-     * Replaces the peers that a source, such as mDNS, has discovered. While sync is active, the connection rule decides which are dialled.
-     * A discovered peer is a server only if its certificate says so. Does not block.
+     * Replaces the peers that a source, such as mDNS, has discovered. While sync is active, the connection rule decides
+     * which are dialled. A discovered peer is a server only if its certificate says so. Does not block.
      */
     public void setDiscovered(String source, List<Candidate> candidates) {
         List<Candidate> copy = List.copyOf(candidates);
@@ -388,7 +414,10 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::reconcile);
     }
 
-    /** Sets how peers are found on the local network, and {@link #setSyncGroup the sync group}. The default is {@code LISTED_PEERS}. */
+    /**
+     * Sets how peers are found on the local network, and {@link #setSyncGroup the sync group}. The default is
+     * {@code LISTED_PEERS}.
+     */
     public void configureLan(LanMode mode, long syncGroup) {
         lan.configure(mode, syncGroup);
         radios.values().forEach(RadioTransport::reconcile);
@@ -558,7 +587,10 @@ public final class SyncControl implements SyncState {
         }
     }
 
-    /** Drops the sync state of a remote peer, as its long absence would. Returns false and does nothing while the peer is connected. */
+    /**
+     * Drops the sync state of a remote peer, as its long absence would. Returns false and does nothing while the peer
+     * is connected.
+     */
     public boolean tryExpirePeer(PeerKey peer) {
         AtomicBoolean isExpired = new AtomicBoolean();
         onLoop(() -> isExpired.set(database.sync().tryExpirePeer(peer)));

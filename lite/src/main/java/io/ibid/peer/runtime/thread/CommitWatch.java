@@ -37,7 +37,8 @@ public final class CommitWatch {
      * Waits until a commit is published.
      *
      * @return false when the time is over before
-     * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the database is closed
+     * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the
+     *     database is closed
      */
     public boolean await(long commitId, long timeoutMs) {
         if (newest.getAsLong() >= commitId) {

@@ -13,14 +13,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The serial executor that confines the state of one database: its tasks run one after another and see each other's writes.
+ * The serial executor that confines the state of one database: its tasks run one after another and see each other's
+ * writes.
  *
- * <p>It has a thread of its own, but an idle loop may be borrowed: {@link #execute} always queues for the thread, {@link #runSoon}
- * runs the task on the caller when nothing is queued or running. For a lone writer this saves every thread switch on the way from
- * the statement to the disk and back, which would otherwise cost as much as a fast disk's sync. {@code pending} counts tasks that
- * have not ended; whoever raises it from 0 owns the loop. A borrower that leaves it above 0 continues with a few tasks that other
- * would-be borrowers have queued, since waking the thread costs more than most tasks, and then hands over to the thread. The thread
- * is started when there is something for it: opening a database does not wait for threads to come up.
+ * <p>It has a thread of its own, but an idle loop may be borrowed: {@link #execute} always queues for the thread,
+ * {@link #runSoon} runs the task on the caller when nothing is queued or running. For a lone writer this saves every
+ * thread switch on the way from the statement to the disk and back, which would otherwise cost as much as a fast disk's
+ * sync. {@code pending} counts tasks that have not ended; whoever raises it from 0 owns the loop. A borrower that
+ * leaves it above 0 continues with a few tasks that other would-be borrowers have queued, since waking the thread costs
+ * more than most tasks, and then hands over to the thread. The thread is started when there is something for it:
+ * opening a database does not wait for threads to come up.
  */
 public final class Loop implements Executor, AutoCloseable {
 
@@ -63,7 +65,10 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** Runs the task here and now when the loop is idle, else queues it, as Android's main thread always does. Not to be called from a task of this loop. */
+    /**
+     * Runs the task here and now when the loop is idle, else queues it, as Android's main thread always does. Not to be
+     * called from a task of this loop.
+     */
     public void runSoon(Runnable task) {
         if (Host.current().isMainThread() || !pending.compareAndSet(0, 1)) {
             execute(new Soon(task));

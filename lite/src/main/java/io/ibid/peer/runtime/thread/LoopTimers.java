@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers that fire on the loop of one database. All databases of the process share the thread that waits, since it only posts, or runs a short task.
- * Any thread.
+ * Timers that fire on the loop of one database. All databases of the process share the thread that waits, since it only
+ * posts, or runs a short task. Any thread.
  */
 public final class LoopTimers implements Timers, AutoCloseable {
     private static final ScheduledThreadPoolExecutor WAITING = waiting();
@@ -38,7 +38,10 @@ public final class LoopTimers implements Timers, AutoCloseable {
         return executor;
     }
 
-    /** In the background profile, long timers are coalesced, and the waiting thread borrows the loop instead of waking its thread. */
+    /**
+     * In the background profile, long timers are coalesced, and the waiting thread borrows the loop instead of waking
+     * its thread.
+     */
     public void followPowerProfile(BooleanSupplier isInBackground) {
         this.isInBackground = isInBackground;
     }
@@ -48,7 +51,9 @@ public final class LoopTimers implements Timers, AutoCloseable {
         return delayMs < LONG_TIMER_MS ? 0 : Math.floorMod(-nowMs, SLOT_MS);
     }
 
-    /** The profile counts as it is at the timer's end, because most timers of an idle device were set in the foreground. */
+    /**
+     * The profile counts as it is at the timer's end, because most timers of an idle device were set in the foreground.
+     */
     private void onDue(Pending pending, long delayMs) {
         if (!isInBackground.getAsBoolean()) {
             open.remove(pending);

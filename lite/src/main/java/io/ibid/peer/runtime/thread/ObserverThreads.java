@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Platform daemon threads for listeners.
  *
- * <p>A few threads share all deliveries: mostly a listener is done at once, and a thread each would cost the writer who causes a thousand
- * deliveries more than the deliveries themselves. But listeners are the application's code and may block for as long as they like. So a
- * thread that has been in one listener for {@code SLOW_LISTENER_NS} while others wait is replaced, and ends when its listener does: a listener
- * that blocks for ever holds a thread of its own and delays the others no longer than that.
+ * <p>A few threads share all deliveries: mostly a listener is done at once, and a thread each would cost the writer who
+ * causes a thousand deliveries more than the deliveries themselves. But listeners are the application's code and may
+ * block for as long as they like. So a thread that has been in one listener for {@code SLOW_LISTENER_NS} while others
+ * wait is replaced, and ends when its listener does: a listener that blocks for ever holds a thread of its own and
+ * delays the others no longer than that.
  */
 public final class ObserverThreads implements Executor, AutoCloseable {
 
-    /** Ten deliveries a second, each alone, cost half a thousandth of a processor for this. The only processor has something better to do. */
+    /**
+     * Ten deliveries a second, each alone, cost half a thousandth of a processor for this. The only processor has
+     * something better to do.
+     */
     private static final long LINGER_NS =
             Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(50) : 0;
 
@@ -161,7 +165,10 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             }
         }
 
-        /** Looks for a while before it sleeps, so that a writer who writes again at once need not wake it, which takes as long as a commit in memory. */
+        /**
+         * Looks for a while before it sleeps, so that a writer who writes again at once need not wake it, which takes
+         * as long as a commit in memory.
+         */
         private @Nullable Runnable linger() {
             long until = System.nanoTime() + LINGER_NS;
             Runnable delivery = deliveries.poll();

@@ -7,7 +7,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** A daemon thread with stack enough for any statement, however deep it nests and whatever the compilers have made of the parser. */
+/**
+ * A daemon thread with stack enough for any statement, however deep it nests and whatever the compilers have made of
+ * the parser.
+ */
 public final class StatementThread extends Thread {
     /** Three times what the deepest statement was seen to take. Only what is used of it costs memory. */
     private static final long STACK_BYTES = 4 << 20;
@@ -24,8 +27,8 @@ public final class StatementThread extends Thread {
     }
 
     /**
-     * Prepares something made of a string: here as a rule, and when the text nests deeply and this is the thread of another caller, on one of this
-     * kind.
+     * Prepares something made of a string: here as a rule, and when the text nests deeply and this is the thread of
+     * another caller, on one of this kind.
      */
     public static <T> T prepare(String text, Supplier<T> preparation) {
         if (Thread.currentThread() instanceof StatementThread || !Parser.nestsDeeply(text)) {

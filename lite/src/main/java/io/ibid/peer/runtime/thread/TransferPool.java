@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which a database waits for an object store, so that a slow store holds no worker. Work that has queued for too long fails
- * without running, which bounds the queue. Threads are made as needed and end when idle. Thread-safe.
+ * The threads on which a database waits for an object store, so that a slow store holds no worker. Work that has queued
+ * for too long fails without running, which bounds the queue. Threads are made as needed and end when idle.
+ * Thread-safe.
  */
 public final class TransferPool implements Offload, AutoCloseable {
     private static final Duration IDLE = Duration.ofMinutes(1);

@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded pool of platform threads that takes blocking work off the loop. Threads are made as needed and end when idle.
+ * The bounded pool of platform threads that takes blocking work off the loop. Threads are made as needed and end when
+ * idle.
  *
- * <p>When the work of a unit is written, the worker borrows the loop to say so and takes the sync itself, as a writer does: else a change
- * from a remote peer would meet two more sleeping threads on its way to the observers.
+ * <p>When the work of a unit is written, the worker borrows the loop to say so and takes the sync itself, as a writer
+ * does: else a change from a remote peer would meet two more sleeping threads on its way to the observers.
  */
 public final class WorkerPool implements Offload, AutoCloseable {
     private final Loop loop;

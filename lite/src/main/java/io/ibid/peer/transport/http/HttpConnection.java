@@ -30,7 +30,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** One connection to an HTTP server, directly or through the JVM's proxy. It connects at its first request. One thread; any thread closes. */
+/**
+ * One connection to an HTTP server, directly or through the JVM's proxy. It connects at its first request. One thread;
+ * any thread closes.
+ */
 public final class HttpConnection implements Closeable {
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -45,7 +48,10 @@ public final class HttpConnection implements Closeable {
         this.client = client;
     }
 
-    /** Sends a POST of JSON, or a GET if there is none, and reads the whole response. Closes the connection unless it can be reused. */
+    /**
+     * Sends a POST of JSON, or a GET if there is none, and reads the whole response. Closes the connection unless it
+     * can be reused.
+     */
     public Response exchange(URI uri, @Nullable String json, OutputStream responseBody) throws IOException {
         byte[] body = json == null ? new byte[0] : json.getBytes(StandardCharsets.UTF_8);
         Response response = json == null
@@ -159,8 +165,8 @@ public final class HttpConnection implements Closeable {
     }
 
     /**
-     * Runs blocking calls of this connection on an I/O thread, since neither a name lookup nor a read heeds a deadline or an interrupt.
-     * Closes the connection unless they succeed.
+     * Runs blocking calls of this connection on an I/O thread, since neither a name lookup nor a read heeds a deadline
+     * or an interrupt. Closes the connection unless they succeed.
      *
      * @return null if they took too long; see {@link InflowMeter#awaitInTime}
      */

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public record Response(boolean isHttp11, int status, Map<String, String> headers) {
     static final int SWITCHING_PROTOCOLS = 101;
 
-    /** For the status line and headers together with those of interim responses; for the trailers; and for the line before a chunk. */
+    /**
+     * For the status line and headers together with those of interim responses; for the trailers; and for the line
+     * before a chunk.
+     */
     static final int HEAD_BYTES = 64 << 10;
 
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.([01]) ([1-9][0-9]{2})( .*)?", Pattern.DOTALL);
@@ -59,7 +62,10 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
         return lists("transfer-encoding", "chunked");
     }
 
-    /** The end of a sentence that has named the status; null unless this is a redirect or a proxy's demand for a password. */
+    /**
+     * The end of a sentence that has named the status; null unless this is a redirect or a proxy's demand for a
+     * password.
+     */
     public @Nullable String obstacle() {
         if (status == ForwardProxy.AUTHENTICATION_REQUIRED) {
             return ForwardProxy.REMEDY;

@@ -24,7 +24,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The client's end of a WebSocket (RFC 6455), with binary messages and no extensions. One thread reads, one writes, and any closes. */
+/**
+ * The client's end of a WebSocket (RFC 6455), with binary messages and no extensions. One thread reads, one writes, and
+ * any closes.
+ */
 public final class WebSocket {
     static final int FINAL = 0x80;
     static final int CONTINUATION = 0;
@@ -150,7 +153,10 @@ public final class WebSocket {
         return frame;
     }
 
-    /** The reader must not wait for a blocked writer, so another thread answers. It answers only the newest ping, as the RFC allows. */
+    /**
+     * The reader must not wait for a blocked writer, so another thread answers. It answers only the newest ping, as the
+     * RFC allows.
+     */
     private void onPing(byte[] payload) {
         if (unansweredPing.getAndSet(payload) == null) {
             Platform.current().startIo("ibid-pong", this::answerPing);

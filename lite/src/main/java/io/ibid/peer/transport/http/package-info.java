@@ -1,6 +1,6 @@
 /**
- * The client side of HTTP/1.1 and of WebSockets, as far as logins and sync need them, on blocking sockets. Android has no
- * {@code java.net.http}; docs/internals/decisions/portability.md says why no library takes its place.
+ * The client side of HTTP/1.1 and of WebSockets, as far as logins and sync need them, on blocking sockets. Android has
+ * no {@code java.net.http}; docs/internals/decisions/portability.md says why no library takes its place.
  */
 @NullMarked
 package io.ibid.peer.transport.http;

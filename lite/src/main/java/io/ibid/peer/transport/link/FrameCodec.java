@@ -6,8 +6,9 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import java.util.Arrays;
 
 /**
- * Compresses and expands the messages of a frame. A frame is a channel byte, a byte of version (high four bits) and flags (low
- * four), then messages; with the flag {@link #LZ4} the messages are a varint of their size followed by one LZ4 block.
+ * Compresses and expands the messages of a frame. A frame is a channel byte, a byte of version (high four bits) and
+ * flags (low four), then messages; with the flag {@link #LZ4} the messages are a varint of their size followed by one
+ * LZ4 block.
  *
  * <p>Immutable.
  */

@@ -10,8 +10,9 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a byte stream into frames: a big-endian length of four bytes, then as many bytes. A small buffer takes a whole small frame in
- * one read; the body of a large one is read straight into its array, so that an idle link keeps half a kilobyte. One thread.
+ * Cuts a byte stream into frames: a big-endian length of four bytes, then as many bytes. A small buffer takes a whole
+ * small frame in one read; the body of a large one is read straight into its array, so that an idle link keeps half a
+ * kilobyte. One thread.
  */
 final class FrameStream {
     static final int HEADER_BYTES = 4;

@@ -1,8 +1,9 @@
 package io.ibid.peer.transport.link;
 
 /**
- * The LZ4 block format. A block is a series of sequences: a token with two lengths, literal bytes, and the distance back to a match. The
- * last sequence has only literals. The libraries for it carry native code or use {@code Unsafe}; the tests compare this one with lz4-java.
+ * The LZ4 block format. A block is a series of sequences: a token with two lengths, literal bytes, and the distance
+ * back to a match. The last sequence has only literals. The libraries for it carry native code or use {@code Unsafe};
+ * the tests compare this one with lz4-java.
  */
 final class Lz4Block {
     /** The result if the output does not fit, or the input is malformed. */
@@ -137,7 +138,9 @@ final class Lz4Block {
         return false;
     }
 
-    /** A length that the input cuts off is rejected by the caller, because the bytes that it announces are missing too. */
+    /**
+     * A length that the input cuts off is rejected by the caller, because the bytes that it announces are missing too.
+     */
     private long readLength(int inToken) {
         long length = inToken;
         boolean continues = inToken == EXTENDED;

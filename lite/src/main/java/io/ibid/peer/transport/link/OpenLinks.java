@@ -25,7 +25,10 @@ public final class OpenLinks {
         @Nullable
         String whyObsolete();
 
-        /** The credential of a login that is newer than the last one that the link has shown, once for each login; otherwise null. */
+        /**
+         * The credential of a login that is newer than the last one that the link has shown, once for each login;
+         * otherwise null.
+         */
         default byte @Nullable [] renewal() {
             return null;
         }
@@ -39,8 +42,8 @@ public final class OpenLinks {
     private volatile boolean closed;
 
     /**
-     * @param publishCredential tells the loop of the present login. A link can read a login before the thread that made it has done so, and
-     *     the loop would then send the former user's work under it
+     * @param publishCredential tells the loop of the present login. A link can read a login before the thread that made
+     *     it has done so, and the loop would then send the former user's work under it
      */
     public OpenLinks(Executor loop, Executor soon, Rejections rejections, Runnable publishCredential) {
         this.publishCredential = publishCredential;

@@ -21,9 +21,9 @@ import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows what this peer can prove and what it demands, and turns connections with other peers into authenticated wires. A connection uses
- * mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if it may lead to another machine. Any thread
- * but the loop's.
+ * Knows what this peer can prove and what it demands, and turns connections with other peers into authenticated wires.
+ * A connection uses mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if it
+ * may lead to another machine. Any thread but the loop's.
  */
 public final class PeerAuthenticator {
     private final Tls tls;
@@ -70,8 +70,9 @@ public final class PeerAuthenticator {
     }
 
     /**
-     * Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only development logins, which
-     * its port grants only within this machine. They give every right, so a peer that enforces permissions refuses them.
+     * Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only
+     * development logins, which its port grants only within this machine. They give every right, so a peer that
+     * enforces permissions refuses them.
      */
     @Nullable
     public String whyLoginsAreRefused() {

@@ -4,7 +4,10 @@ import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_REJECTIONS;
 
 import java.util.LinkedHashSet;
 
-/** Remembers which clients were rejected for which cause, so that a client that keeps retrying causes one warning. Thread-safe. */
+/**
+ * Remembers which clients were rejected for which cause, so that a client that keeps retrying causes one warning.
+ * Thread-safe.
+ */
 public final class Rejections {
     private final LinkedHashSet<Rejection> known = new LinkedHashSet<>();
 

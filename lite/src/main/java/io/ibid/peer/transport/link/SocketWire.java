@@ -115,7 +115,10 @@ public final class SocketWire implements Wire {
         }
     }
 
-    /** Closes the plain socket: closing a TLS socket waits for a writer that is blocked on a remote peer that does not read. */
+    /**
+     * Closes the plain socket: closing a TLS socket waits for a writer that is blocked on a remote peer that does not
+     * read.
+     */
     @Override
     public void close() throws IOException {
         plain.close();

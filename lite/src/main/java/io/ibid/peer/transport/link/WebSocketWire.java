@@ -45,7 +45,10 @@ public final class WebSocketWire implements Wire {
         return new WebSocketWire(client, address.uri(), address, credential, refused);
     }
 
-    /** As {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server or a peer of an earlier release. */
+    /**
+     * As {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server
+     * or a peer of an earlier release.
+     */
     public static @Nullable MessagePipe dialPeer(WebClient client, ServerAddress address) throws IOException {
         try {
             return new WebSocketWire(client, address.peerUri(), address, new byte[0], () -> {});

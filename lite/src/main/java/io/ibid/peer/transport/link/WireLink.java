@@ -34,19 +34,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A connection as the core sees it. A reading thread, and a writing one as long as there is something to write, move frames; the methods of
- * {@link Link} and all calls of the handler are on the loop.
+ * A connection as the core sees it. A reading thread, and a writing one as long as there is something to write, move
+ * frames; the methods of {@link Link} and all calls of the handler are on the loop.
  *
- * <p>Threads are virtual where the platform has them. But a process dials few remote peers, and a change that comes from one of
- * them should not wait until one thread after another has woken: a platform thread reads there, which the system wakes itself and which
- * may borrow the loop.
+ * <p>Threads are virtual where the platform has them. But a process dials few remote peers, and a change that comes
+ * from one of them should not wait until one thread after another has woken: a platform thread reads there, which the
+ * system wakes itself and which may borrow the loop.
  *
- * <p>Both directions are bounded. What the core queues beyond {@code LINK_SEND_QUEUE_BYTES} shows a remote peer that does not read: the
- * link is cut. Frames that the loop has not taken yet stop the reading thread at {@code LINK_RECEIVE_QUEUE_BYTES}, and so, by TCP,
- * the remote peer.
+ * <p>Both directions are bounded. What the core queues beyond {@code LINK_SEND_QUEUE_BYTES} shows a remote peer that
+ * does not read: the link is cut. Frames that the loop has not taken yet stop the reading thread at
+ * {@code LINK_RECEIVE_QUEUE_BYTES}, and so, by TCP, the remote peer.
  *
- * <p>Closing is in an order that lets the last frame (an ERROR, usually) arrive: write what is queued, end our stream, read until
- * the remote peer ends its own, only then close. A socket closed with unread bytes would reset the connection and take that frame with it.
+ * <p>Closing is in an order that lets the last frame (an ERROR, usually) arrive: write what is queued, end our stream,
+ * read until the remote peer ends its own, only then close. A socket closed with unread bytes would reset the
+ * connection and take that frame with it.
  */
 final class WireLink implements Link {
     private static final Logger log = Logs.of(WireLink.class);
@@ -84,7 +85,9 @@ final class WireLink implements Link {
     @SuppressWarnings("ArrayRecordComponent")
     private record Outgoing(byte[] frame, boolean compressible) {}
 
-    /** @param soon as {@code loop}, but may run a task at once in the calling thread, which must be a platform thread */
+    /**
+     * @param soon as {@code loop}, but may run a task at once in the calling thread, which must be a platform thread
+     */
     WireLink(
             Wire wire, boolean dialler, Executor loop, Executor soon, Rejections rejections, Consumer<WireLink> onEnd) {
         this.wire = wire;

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** One call of the application's expiration handler. It runs on a thread of its own, so that a handler that hangs can be called again. */
+/**
+ * One call of the application's expiration handler. It runs on a thread of its own, so that a handler that hangs can be
+ * called again.
+ */
 public final class ExpirationCall {
     private static final Logger log = Logs.of(ExpirationCall.class);
 
@@ -30,8 +33,8 @@ public final class ExpirationCall {
     }
 
     /**
-     * Calls the handler, and waits until it completes, a new login succeeds, or its time is over. The handler's thread is interrupted when
-     * its time is over, or when this thread is interrupted.
+     * Calls the handler, and waits until it completes, a new login succeeds, or its time is over. The handler's thread
+     * is interrupted when its time is over, or when this thread is interrupted.
      *
      * @param left the rest of the present login, half of which stays for another call; zero if there is none
      */

@@ -32,7 +32,10 @@ public final class HandlerDeadline {
         this.leftMs = limitMs;
     }
 
-    /** Call it every {@link #POLL_MS}. A login in flight has time limits of its own, and a slow server is not the handler's fault. */
+    /**
+     * Call it every {@link #POLL_MS}. A login in flight has time limits of its own, and a slow server is not the
+     * handler's fault.
+     */
     public Verdict poll(@Nullable Login current, boolean isLoggingIn) {
         if (current != null && !current.equals(before)) {
             return Verdict.LOGGED_IN;

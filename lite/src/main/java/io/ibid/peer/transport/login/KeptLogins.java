@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logins by server, also those of an earlier process: a device that starts without a network is still logged in until the login expires. An
- * expired login is kept, because its permissions still bind the device. Read when first asked for, since most databases never speak to a server. Thread-safe; may block.
+ * Logins by server, also those of an earlier process: a device that starts without a network is still logged in until
+ * the login expires. An expired login is kept, because its permissions still bind the device. Read when first asked
+ * for, since most databases never speak to a server. Thread-safe; may block.
  */
 public final class KeptLogins {
     private static final Logger log = Logs.of(KeptLogins.class);

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param credential the token that HELLO shows to the server
  * @param clientInfo the provider's JSON for the application; null if there is none
  * @param certified the certificate and the grant; null if the server issues no certificates
- * @param requiresCredentials whether the server has a provider, so that its devices accept no peer without a certificate
+ * @param requiresCredentials whether the server has a provider, so that its devices accept no peer without a
+ *     certificate
  * @param secretHash identifies the provider and the token that were used
- * @param successorCredential the token for the time after the server has retired its previous CA; null unless the login is from an overlap
+ * @param successorCredential the token for the time after the server has retired its previous CA; null unless the login
+ *     is from an overlap
  */
 public record Login(
         String credential,
@@ -38,7 +40,10 @@ public record Login(
             return new Lifetime(totalMs, inNs(leftMs), System.currentTimeMillis() + leftMs);
         }
 
-        /** Of an earlier process. The wall clock may be wrong now, so all that is certain is that no more than the whole time is left. */
+        /**
+         * Of an earlier process. The wall clock may be wrong now, so all that is certain is that no more than the whole
+         * time is left.
+         */
         static Lifetime restored(long totalMs, long endAtMs) {
             return new Lifetime(totalMs, inNs(endAtMs == 0 ? 0 : totalMs), endAtMs);
         }
@@ -53,8 +58,8 @@ public record Login(
     }
 
     /**
-     * Nothing that is stored depends on the present wall clock, so a login is valid again once a wrong clock is corrected. If the clock was
-     * wrong at the login, the period that the server has granted applies.
+     * Nothing that is stored depends on the present wall clock, so a login is valid again once a wrong clock is
+     * corrected. If the clock was wrong at the login, the period that the server has granted applies.
      */
     long leftMs(long wallMs) {
         long leftMs = lifetime.endAtMs() - wallMs;
@@ -87,7 +92,10 @@ public record Login(
         return !left().isZero();
     }
 
-    /** What remains when the server refuses the token: the part that does not depend on the previous CA, or else the same login, expired. */
+    /**
+     * What remains when the server refuses the token: the part that does not depend on the previous CA, or else the
+     * same login, expired.
+     */
     Login refused() {
         LoginCredential successor = certified == null ? null : certified.successor();
         if (successor != null && successorCredential != null) {

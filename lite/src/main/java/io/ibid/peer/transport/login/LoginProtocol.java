@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a login, without any I/O: the server hands out a challenge, and the device returns it signed with its own key, together with the
- * user's token. See docs/internals/wire.md. Thread-safe.
+ * The messages of a login, without any I/O: the server hands out a challenge, and the device returns it signed with its
+ * own key, together with the user's token. See docs/internals/wire.md. Thread-safe.
  */
 public final class LoginProtocol {
     public static final String CHALLENGE_PATH = "/auth/cert";
@@ -44,7 +44,10 @@ public final class LoginProtocol {
     private final UnaryOperator<byte[]> signer;
     private final LoginCredential.Reader reader;
 
-    /** After a response has timed out, the next login asks for few revocations, so that their size cannot keep a slow link from logging in. */
+    /**
+     * After a response has timed out, the next login asks for few revocations, so that their size cannot keep a slow
+     * link from logging in.
+     */
     private volatile boolean hasTimedOut;
 
     /** @param signer returns the device's signature in DER */
@@ -131,7 +134,10 @@ public final class LoginProtocol {
                 "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
     }
 
-    /** The encoded revocations of the second response, which must be stored before its login is used. Servers of earlier releases send none. */
+    /**
+     * The encoded revocations of the second response, which must be stored before its login is used. Servers of earlier
+     * releases send none.
+     */
     public static List<byte[]> revocations(Value.Struct response) throws IOException {
         List<byte[]> encodings = new ArrayList<>();
         if (response.get("revocations") instanceof Value.Array(List<Value> texts)) {

@@ -58,7 +58,10 @@ public final class LoginRenewal {
         changes.release();
     }
 
-    /** Lets requests for a first login back off to this interval, and checks a login's age that rarely, to spare a battery; 0 ends that. */
+    /**
+     * Lets requests for a first login back off to this interval, and checks a login's age that rarely, to spare a
+     * battery; 0 ends that.
+     */
     public void stretchInterval(long stretchedMs) {
         intervalMs = Math.max(RenewalSchedule.INTERVAL_MS, stretchedMs);
     }

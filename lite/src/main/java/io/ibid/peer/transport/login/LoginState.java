@@ -42,7 +42,9 @@ public final class LoginState {
         return last == null ? null : last.userId();
     }
 
-    /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
+    /**
+     * Until a login or a named provider shows that the server is one for development, it is assumed to have a provider.
+     */
     public boolean requiresCredentials() {
         Login last = logins.get(server);
         if (last != null && last.requiresCredentials()) {
@@ -52,8 +54,8 @@ public final class LoginState {
     }
 
     /**
-     * The last login, valid or not, if its certificate may identify the device. A development server must not vouch for a device that also has a
-     * real login.
+     * The last login, valid or not, if its certificate may identify the device. A development server must not vouch for
+     * a device that also has a real login.
      *
      * @param hasRealLogin whether any server of the device {@linkplain #requiresCredentials requires credentials}
      */
@@ -107,7 +109,10 @@ public final class LoginState {
         reported = null;
     }
 
-    /** While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here, unless it was cancelled. */
+    /**
+     * While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here, unless it was
+     * cancelled.
+     */
     public void recordFailure(ConnectionFailure cause, boolean isCancelled) {
         if (!isClosed && !isCancelled && current() != null && !cause.equals(failure)) {
             log.warn(
@@ -125,7 +130,8 @@ public final class LoginState {
     }
 
     /**
-     * A dial waits until there is a login, until an attempt fails for a new cause, or until the application has had enough time to begin one.
+     * A dial waits until there is a login, until an attempt fails for a new cause, or until the application has had
+     * enough time to begin one.
      *
      * @param isLate whether the dial has waited for {@code LOGIN_WAIT_MS}
      */

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The logins of this device, by server. A login yields a token for the sessions with that server, and a certificate for those with other
- * peers. Together the logins make up the device's {@link Identity}. Any thread but the loop's; blocks.
+ * The logins of this device, by server. A login yields a token for the sessions with that server, and a certificate for
+ * those with other peers. Together the logins make up the device's {@link Identity}. Any thread but the loop's; blocks.
  */
 public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
@@ -124,7 +124,10 @@ public final class Logins {
         update(() -> accountAt(server));
     }
 
-    /** From now on this device logs in at the server with this token, and renews the login at half its lifetime while it dials the server. */
+    /**
+     * From now on this device logs in at the server with this token, and renews the login at half its lifetime while it
+     * dials the server.
+     */
     public void use(ServerAddress server, String provider, String token) {
         use(server, () -> new Secret(provider, token));
     }
@@ -183,7 +186,10 @@ public final class Logins {
         });
     }
 
-    /** The server does not accept the credential, although it has not expired; see {@link Login#refused}. Does not block. */
+    /**
+     * The server does not accept the credential, although it has not expired; see {@link Login#refused}. Does not
+     * block.
+     */
     public void refused(ServerAddress server, String credential) {
         Platform.current()
                 .startIo(
@@ -225,7 +231,10 @@ public final class Logins {
         });
     }
 
-    /** Whether the application logs in at this URL itself, or a login there has brought a certificate. Small peers issue none. */
+    /**
+     * Whether the application logs in at this URL itself, or a login there has brought a certificate. Small peers issue
+     * none.
+     */
     public boolean isKnownServer(ServerAddress url) {
         Login last = logins.get(url.toString());
         return (last != null && last.peerCredential() != null)
@@ -292,8 +301,8 @@ public final class Logins {
     }
 
     /**
-     * The credential for a session's handshake; waits for a while when nobody has logged in yet. A saved login that was made with another
-     * token serves only as long as the present token does not get one.
+     * The credential for a session's handshake; waits for a while when nobody has logged in yet. A saved login that was
+     * made with another token serves only as long as the present token does not get one.
      */
     public String credential(ServerAddress server) throws IOException {
         ConnectionFailure failure = await(server);
@@ -327,11 +336,12 @@ public final class Logins {
     }
 
     /**
-     * Logs in. The dialer of this server reports a failure too, so that it is logged also when the application ignores it.
+     * Logs in. The dialer of this server reports a failure too, so that it is logged also when the application ignores
+     * it.
      *
      * @throws LoginRejectedException when the server rejects the token; its reason is in the message
-     * @throws IOException when the server is not reached, cannot reach its provider, or does not speak this protocol; the message names the
-     *     cause
+     * @throws IOException when the server is not reached, cannot reach its provider, or does not speak this protocol;
+     *     the message names the cause
      */
     public Login login(ServerAddress server, String provider, String token) throws IOException {
         Account account = locked(() -> accountAt(server));

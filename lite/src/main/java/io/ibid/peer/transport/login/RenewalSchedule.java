@@ -6,8 +6,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to ask for a login: at once when there is none, and at half the lifetime when there is one. A renewal that does not succeed is
- * repeated with exponential backoff, but always before half of the remaining time has passed. Not thread-safe.
+ * Decides when to ask for a login: at once when there is none, and at half the lifetime when there is one. A renewal
+ * that does not succeed is repeated with exponential backoff, but always before half of the remaining time has passed.
+ * Not thread-safe.
  */
 public final class RenewalSchedule {
     /** The interval of requests while nobody is logged in, and the first delay of the backoff. */

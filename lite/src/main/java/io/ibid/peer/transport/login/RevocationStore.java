@@ -9,6 +9,9 @@ public interface RevocationStore {
     /** Identifies the stored revocations, so that a server which has the same ones sends none. */
     String digest();
 
-    /** Adds those of the encoded revocations that the authority has signed. The future completes once they are in effect and stored. */
+    /**
+     * Adds those of the encoded revocations that the authority has signed. The future completes once they are in effect
+     * and stored.
+     */
     Future<?> add(List<byte[]> encodings, PeerKey authority);
 }

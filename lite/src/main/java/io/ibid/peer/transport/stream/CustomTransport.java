@@ -33,7 +33,10 @@ public record CustomTransport(String name, LinkProfile profile, Opener opener) {
         return address.startsWith(PREFIX);
     }
 
-    /** The address under which the core dials it. Both ends dial, and {@link StreamLine} decides which of them counts as the dialler. */
+    /**
+     * The address under which the core dials it. Both ends dial, and {@link StreamLine} decides which of them counts as
+     * the dialler.
+     */
     public String address() {
         return PREFIX + name;
     }

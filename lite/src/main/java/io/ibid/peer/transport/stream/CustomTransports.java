@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The transports that the application has added, by address. A stream is open from its first dial until it is no longer dialled. Thread-safe. */
+/**
+ * The transports that the application has added, by address. A stream is open from its first dial until it is no longer
+ * dialled. Thread-safe.
+ */
 public final class CustomTransports {
     private final Map<String, CustomTransport> transports = new HashMap<>();
     private final Map<String, StreamLine> lines = new HashMap<>();

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the JVM's forward proxy its password, by Basic authentication.
  *
- * <p>The password goes into each request's {@code Proxy-Authorization}, which a client sends to a proxy and never to the server.
- * An {@link Authenticator} on the JDK's client would turn every 401 without a challenge, such as a rejected login, into an I/O error.
+ * <p>The password goes into each request's {@code Proxy-Authorization}, which a client sends to a proxy and never to
+ * the server. An {@link Authenticator} on the JDK's client would turn every 401 without a challenge, such as a rejected
+ * login, into an I/O error.
  */
 public final class ForwardProxy {
     /** The JDK lists Basic here by default, and reads the property once, when its HTTP client is first used. */
@@ -36,7 +37,10 @@ public final class ForwardProxy {
 
     private ForwardProxy() {}
 
-    /** Lets the JDK send a password for a tunnel, if the user has given the JVM one and has not decided this. Call it early. */
+    /**
+     * Lets the JDK send a password for a tunnel, if the user has given the JVM one and has not decided this. Call it
+     * early.
+     */
     public static void allowConfiguredPassword() {
         boolean hasPassword = fromProperties("https") != null || fromProperties("http") != null;
         if (hasPassword && System.getProperty(DISABLED_FOR_TUNNELS) == null) {
@@ -60,7 +64,10 @@ public final class ForwardProxy {
         }
     }
 
-    /** As {@link #authorize} for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has allowed Basic there. */
+    /**
+     * As {@link #authorize} for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has allowed
+     * Basic there.
+     */
     public static void authorizeTunnel(URI url, BiConsumer<String, String> headers) {
         allowConfiguredPassword();
         if (allowsBasic(DISABLED_FOR_TUNNELS, "Basic")) {

@@ -53,7 +53,8 @@ public final class InflowMeter {
     }
 
     /**
-     * Waits for a handshake that began with this meter. Bytes that arrive extend its time limit, but no silence may exceed it.
+     * Waits for a handshake that began with this meter. Bytes that arrive extend its time limit, but no silence may
+     * exceed it.
      *
      * @return whether the handshake has ended in time, with or without success
      */

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One connection that carries whole messages in both directions. Blocking: one thread reads, another writes, any thread closes. */
+/**
+ * One connection that carries whole messages in both directions. Blocking: one thread reads, another writes, any thread
+ * closes.
+ */
 public interface MessagePipe {
     /**
      * Writes the messages in their order.
@@ -37,7 +40,10 @@ public interface MessagePipe {
 
     LinkProfile profile();
 
-    /** Splits a message for a carrier that delivers only whole pieces, so that the receiver sees progress on a slow link. */
+    /**
+     * Splits a message for a carrier that delivers only whole pieces, so that the receiver sees progress on a slow
+     * link.
+     */
     static List<byte[]> pieces(byte[] message) {
         if (!LINK_PIECE_BYTES.isExceededBy(message.length)) {
             return List.of(message);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Names the cause of a network failure. The JDK often wraps it in an exception without a message. One cause always gets the same text,
- * because a failure is logged again when its text changes.
+ * Names the cause of a network failure. The JDK often wraps it in an exception without a message. One cause always gets
+ * the same text, because a failure is logged again when its text changes.
  */
 public final class NetworkErrors {
     private static final Logger log = Logs.of(NetworkErrors.class);

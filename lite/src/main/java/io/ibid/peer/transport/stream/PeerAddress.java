@@ -48,7 +48,8 @@ public record PeerAddress(String host, int port) {
     /**
      * The socket address, if it stands for this machine alone. Blocks while the name is resolved.
      *
-     * @throws IbidException {@code transport/identity-required} for every other address: remote peers there could be anybody
+     * @throws IbidException {@code transport/identity-required} for every other address: remote peers there could be
+     *     anybody
      * @throws UnknownHostException when the name has no address
      */
     public InetSocketAddress resolveLoopback() throws UnknownHostException {

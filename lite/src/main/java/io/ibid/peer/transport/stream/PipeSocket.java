@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents a {@link MessagePipe} as a connected socket, which is what the JDK layers TLS over. The messages are the pieces of a byte
- * stream. It has no descriptor, and overrides just the methods that a layered {@code SSLSocket} and a link call.
+ * Presents a {@link MessagePipe} as a connected socket, which is what the JDK layers TLS over. The messages are the
+ * pieces of a byte stream. It has no descriptor, and overrides just the methods that a layered {@code SSLSocket} and a
+ * link call.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 public final class PipeSocket extends Socket {

@@ -10,8 +10,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server, or a small peer that listens for WebSockets, by its URL: {@code https://host[:port]}, {@code wss://…}, and without TLS {@code http://…} and {@code ws://…}. Sync is served
- * at {@code /_ditto}, which is appended unless the path ends in it.
+ * A server, or a small peer that listens for WebSockets, by its URL: {@code https://host[:port]}, {@code wss://…}, and
+ * without TLS {@code http://…} and {@code ws://…}. Sync is served at {@code /_ditto}, which is appended unless the path
+ * ends in it.
  *
  * @param uri with the scheme ws or wss and the whole path
  */

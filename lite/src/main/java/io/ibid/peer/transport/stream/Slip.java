@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The framing of SLIP (RFC 1055), in which a reader finds the next packet wherever in the stream it starts. One thread reads. */
+/**
+ * The framing of SLIP (RFC 1055), in which a reader finds the next packet wherever in the stream it starts. One thread
+ * reads.
+ */
 final class Slip {
     /** The longest packet. A longer run of bytes is noise. */
     static final int PACKET_BYTES = 1 + (16 << 10);

@@ -25,15 +25,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries one connection after another over an open byte stream. A serial line stays open when a peer restarts, and has no dialling end,
- * so connections are made in packets; see docs/internals/wire.md. Thread-safe.
+ * Carries one connection after another over an open byte stream. A serial line stays open when a peer restarts, and has
+ * no dialling end, so connections are made in packets; see docs/internals/wire.md. Thread-safe.
  *
- * <p>An end that wants a connection draws a nonce, and repeats it in SYN packets until a SYN of the other end echoes it. So packets that
- * an earlier process has left on the line make no connection, and a SYN with a new nonce shows that the other end has started over. TLS
- * above this class detects lost and damaged bytes.
+ * <p>An end that wants a connection draws a nonce, and repeats it in SYN packets until a SYN of the other end echoes
+ * it. So packets that an earlier process has left on the line make no connection, and a SYN with a new nonce shows that
+ * the other end has started over. TLS above this class detects lost and damaged bytes.
  *
- * <p>Only the line's own threads touch the application's streams. They are platform threads, since such streams often block in
- * native code, and no other thread waits for a call that cannot be interrupted.
+ * <p>Only the line's own threads touch the application's streams. They are platform threads, since such streams often
+ * block in native code, and no other thread waits for a call that cannot be interrupted.
  */
 public final class StreamLine {
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -5,7 +5,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 
-/** An unread connection of the peer port. In a cluster that port outlives the database, and may belong to another server. */
+/**
+ * An unread connection of the peer port. In a cluster that port outlives the database, and may belong to another
+ * server.
+ */
 public final class TcpConnection {
     public final Socket socket;
 
@@ -13,7 +16,9 @@ public final class TcpConnection {
         this.socket = accepted;
     }
 
-    /** The connection that another server has accepted from {@code remote}, and whose bytes it passes through the pipe. */
+    /**
+     * The connection that another server has accepted from {@code remote}, and whose bytes it passes through the pipe.
+     */
     public static TcpConnection carriedBy(MessagePipe pipe, InetSocketAddress remote) {
         try {
             return new TcpConnection(new PipeSocket(pipe, remote));

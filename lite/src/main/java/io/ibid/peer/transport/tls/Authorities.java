@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate authorities that a server database trusts: one, or two during the <em>overlap</em> between a rotation and the retirement of
- * the previous one. The first authority is in a file. From the first rotation on, one entry of the local state has them all, so that each
- * step is atomic and reaches every server of a cluster. Immutable.
+ * The certificate authorities that a server database trusts: one, or two during the <em>overlap</em> between a rotation
+ * and the retirement of the previous one. The first authority is in a file. From the first rotation on, one entry of
+ * the local state has them all, so that each step is atomic and reaches every server of a cluster. Immutable.
  *
  * @param generation of the current authority, which is the number of rotations
  * @param previous null outside an overlap
@@ -49,7 +49,8 @@ public record Authorities(
     }
 
     /**
-     * @param stored the entry of the local state; if it is null, the first authority is read from the folder or created there
+     * @param stored the entry of the local state; if it is null, the first authority is read from the folder or created
+     *     there
      * @throws IbidException {@code store/corrupt} if the entry or the file is damaged
      */
     public static Authorities load(@Nullable Value stored, Path folder, String databaseId, DataCipher cipher) {
@@ -131,9 +132,9 @@ public record Authorities(
     }
 
     /**
-     * What the server shows to peers. A rotation cannot replace its peer key, which is its name, and earlier backups hold that key. So from the
-     * first rotation on, the server authenticates with a <em>link key</em> that is never stored. It keeps a certificate of its peer key for
-     * peers of release 0.2.0, which later releases reject.
+     * What the server shows to peers. A rotation cannot replace its peer key, which is its name, and earlier backups
+     * hold that key. So from the first rotation on, the server authenticates with a <em>link key</em> that is never
+     * stored. It keeps a certificate of its peer key for peers of release 0.2.0, which later releases reject.
      */
     public Identity serverIdentity(PeerKey server, Identity.Mode mode) {
         if (generation == 0) {
@@ -154,7 +155,10 @@ public record Authorities(
                 new CertifiedKey(link.getPrivate(), linked.certificate()));
     }
 
-    /** See {@link CertificateAuthority#issueForHosts}. The chain also holds for clients that trust only an earlier authority. */
+    /**
+     * See {@link CertificateAuthority#issueForHosts}. The chain also holds for clients that trust only an earlier
+     * authority.
+     */
     public HostCertificate issueForHosts(Collection<String> hosts, Instant from, Instant until) {
         HostCertificate issued = current.issueForHosts(hosts, from, until);
         return crossCertificates.isEmpty()

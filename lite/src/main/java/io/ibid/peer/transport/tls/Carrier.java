@@ -5,7 +5,8 @@ import io.ibid.core.env.LinkProfile;
 /**
  * What lies below a TLS connection.
  *
- * @param remote on a network, the remote host. For the dialler of a radio, a name of the neighbour that outlasts its addresses
+ * @param remote on a network, the remote host. For the dialler of a radio, a name of the neighbour that outlasts its
+ *     addresses
  */
 public record Carrier(Kind kind, LinkProfile profile, String remote) {
     public enum Kind {

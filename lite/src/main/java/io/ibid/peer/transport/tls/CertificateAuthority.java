@@ -33,9 +33,9 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate authority of one server database. It issues the certificates of peers and of the HTTPS listener, and signs revocations.
- * The P-256 key and the certificate of the first one are created at first use and kept together in one owner-only file. {@link Authorities}
- * has its successors. Thread-safe.
+ * The certificate authority of one server database. It issues the certificates of peers and of the HTTPS listener, and
+ * signs revocations. The P-256 key and the certificate of the first one are created at first use and kept together in
+ * one owner-only file. {@link Authorities} has its successors. Thread-safe.
  */
 public final class CertificateAuthority {
     /** The file, relative to the database's folder. */
@@ -68,7 +68,8 @@ public final class CertificateAuthority {
     /**
      * Reads the authority from the folder of an open database, or creates one there.
      *
-     * @throws IbidException {@code store/corrupt} if its file is damaged, {@code store/backend} if the file cannot be read or written
+     * @throws IbidException {@code store/corrupt} if its file is damaged, {@code store/backend} if the file cannot be
+     *     read or written
      */
     public static synchronized CertificateAuthority open(Path folder, String databaseId, DataCipher cipher) {
         Path file = folder.resolve(FILE);
@@ -118,7 +119,10 @@ public final class CertificateAuthority {
         return new CertificateBuilder(name, name, key, Instant.EPOCH, NEVER).asAuthority();
     }
 
-    /** An authority with a new key. It keeps the name, so that its {@link #crossCertify cross-certificate} does not count as an intermediate CA. */
+    /**
+     * An authority with a new key. It keeps the name, so that its {@link #crossCertify cross-certificate} does not
+     * count as an intermediate CA.
+     */
     CertificateAuthority newSuccessor() {
         try {
             return create(databaseId, name());
@@ -169,7 +173,10 @@ public final class CertificateAuthority {
         return PeerKey.of(PublicPoint.of((ECPublicKey) certificate.getPublicKey()));
     }
 
-    /** Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for {@link #publicKey}. */
+    /**
+     * Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for
+     * {@link #publicKey}.
+     */
     public byte[] sign(byte[] message) {
         try {
             return P256Signatures.sign(privateKey, message);
@@ -179,10 +186,12 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Issues the certificate with which a peer proves its grant to other peers. It is valid as long as the grant is. Its key usage is
-     * client authentication alone, so that no HTTPS client that trusts this authority takes a device for a web server.
+     * Issues the certificate with which a peer proves its grant to other peers. It is valid as long as the grant is.
+     * Its key usage is client authentication alone, so that no HTTPS client that trusts this authority takes a device
+     * for a web server.
      *
-     * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a point of P-256
+     * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a
+     *     point of P-256
      */
     public PeerCredential issue(PeerKey peer, Grant grant) {
         return issue(peer, grant, null, null);
@@ -251,7 +260,10 @@ public final class CertificateAuthority {
                 .asEndEntity(purpose);
     }
 
-    /** It is derived from the private key, so it is replicated, restored and retired with this authority, and needs no storage. */
+    /**
+     * It is derived from the private key, so it is replicated, restored and retired with this authority, and needs no
+     * storage.
+     */
     private SecretKey discoverySecret() {
         SecretKey key = DiscoverySecrets.of(((ECPrivateKey) privateKey).getS().toByteArray());
         return DiscoverySecrets.of(DiscoverySecrets.hmac(key, "ibid discovery secret", new byte[0]));

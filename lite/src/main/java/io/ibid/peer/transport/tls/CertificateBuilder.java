@@ -100,7 +100,10 @@ final class CertificateBuilder {
         return extension(AUTHORITY_KEY_IDENTIFIER, sequence(element(TAG_KEY_IDENTIFIER, identifierOf(issuer))));
     }
 
-    /** The SHA-1 of the key's bits, as RFC 5280 suggests. It must equal the identifier in the certificate of a stored authority. */
+    /**
+     * The SHA-1 of the key's bits, as RFC 5280 suggests. It must equal the identifier in the certificate of a stored
+     * authority.
+     */
     private static byte[] identifierOf(PublicKey key) throws GeneralSecurityException {
         ByteBuffer info = ByteBuffer.wrap(Der.readContent(ByteBuffer.wrap(key.getEncoded())));
         Der.readContent(info); // the algorithm

@@ -7,14 +7,20 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Finds Ibid's extensions in a certificate. Their identifiers have an arc of 128 bits, which Conscrypt's own lookup does not find. */
+/**
+ * Finds Ibid's extensions in a certificate. Their identifiers have an arc of 128 bits, which Conscrypt's own lookup
+ * does not find.
+ */
 final class CertificateExtensions {
     /** The tag of the list of extensions among the fields of a certificate. */
     static final int TAG = 0xa3;
 
     private CertificateExtensions() {}
 
-    /** Returns the DER of the extension's value. Null if it is missing or the certificate is malformed; then it proves no grant. */
+    /**
+     * Returns the DER of the extension's value. Null if it is missing or the certificate is malformed; then it proves
+     * no grant.
+     */
     static byte @Nullable [] find(X509Certificate certificate, String oid) {
         try {
             return find(certificate.getTBSCertificate(), oid);

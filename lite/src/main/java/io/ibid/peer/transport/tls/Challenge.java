@@ -14,14 +14,19 @@ import java.util.zip.CRC32;
 import javax.crypto.SecretKey;
 
 /**
- * Makes a dialler prove a discovery secret before the listener answers its ClientHello, because TLS shows the listener's certificate to
- * anybody. The challenge and the response look like TLS records of application data, but TLS does not see them.
+ * Makes a dialler prove a discovery secret before the listener answers its ClientHello, because TLS shows the
+ * listener's certificate to anybody. The challenge and the response look like TLS records of application data, but TLS
+ * does not see them.
  *
- * <p>The response is an HMAC of the challenge and the ClientHello. The nonce prevents a replay. The ClientHello holds the dialler's key share,
- * so a stranger who relays the challenge to a member cannot decrypt what follows. See docs/internals/wire.md.
+ * <p>The response is an HMAC of the challenge and the ClientHello. The nonce prevents a replay. The ClientHello holds
+ * the dialler's key share, so a stranger who relays the challenge to a member cannot decrypt what follows. See
+ * docs/internals/wire.md.
  */
 final class Challenge {
-    /** The dialler offers this by ALPN to say that it can respond. No listener selects it, and those of releases up to 0.2.0 ignore it. */
+    /**
+     * The dialler offers this by ALPN to say that it can respond. No listener selects it, and those of releases up to
+     * 0.2.0 ignore it.
+     */
     static final String PROTOCOL = "ibid-challenge";
 
     static final int RECORD = 23;

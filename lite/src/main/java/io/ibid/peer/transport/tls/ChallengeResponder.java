@@ -15,8 +15,8 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams below a dialler's TLS. They record the ClientHello, and respond to a {@link Challenge} when TLS first reads. From then on they
- * only pass bytes.
+ * The streams below a dialler's TLS. They record the ClientHello, and respond to a {@link Challenge} when TLS first
+ * reads. From then on they only pass bytes.
  */
 final class ChallengeResponder {
     private final PushbackInputStream input;

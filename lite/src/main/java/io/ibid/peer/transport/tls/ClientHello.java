@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the application protocols (ALPN) that the first message of TLS offers. They decide which certificate the accepting peer shows, and
- * Conscrypt asks for that certificate before it looks at them.
+ * Reads the application protocols (ALPN) that the first message of TLS offers. They decide which certificate the
+ * accepting peer shows, and Conscrypt asks for that certificate before it looks at them.
  *
  * @param isOnlyTls13 whether it offers no other version, as peers do and most other clients do not
  */
@@ -29,7 +29,8 @@ record ClientHello(List<String> protocols, boolean isOnlyTls13) {
 
     /**
      * @param received all bytes of the connection so far
-     * @return null if the message is incomplete; an empty list if it offers nothing or is malformed, which TLS will report
+     * @return null if the message is incomplete; an empty list if it offers nothing or is malformed, which TLS will
+     *     report
      */
     static @Nullable List<String> offeredProtocols(byte[] received) {
         ClientHello hello = parse(received);

@@ -39,7 +39,10 @@ record Credentials(
         return asked == Challenge.Secret.AUTHORITY_KEY && !isStrict ? login.legacySecrets() : login.discoverySecrets();
     }
 
-    /** The secrets that this peer accepts in a response. On a radio it dials a neighbour whose login has no secret itself. */
+    /**
+     * The secrets that this peer accepts in a response. On a radio it dials a neighbour whose login has no secret
+     * itself.
+     */
     List<SecretKey> acceptedSecrets(Challenge.Secret asked, Carrier carrier) {
         List<SecretKey> accepted = new ArrayList<>(secrets(asked));
         if (asked == Challenge.Secret.OF_LOGIN && !isStrict && !carrier.isRadio()) {

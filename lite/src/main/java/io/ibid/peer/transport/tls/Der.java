@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.StringTokenizer;
 
-/** The part of ASN.1's distinguished encoding (X.690) that Ibid's certificates and signatures need. The platform parses certificates. */
+/**
+ * The part of ASN.1's distinguished encoding (X.690) that Ibid's certificates and signatures need. The platform parses
+ * certificates.
+ */
 final class Der {
     static final int BOOLEAN = 0x01;
     static final int INTEGER = 0x02;

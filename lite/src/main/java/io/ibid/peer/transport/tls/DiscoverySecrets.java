@@ -6,7 +6,10 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The keys by which the peers of one shared key or one CA recognize each other before they show who they are. They grant no access. */
+/**
+ * The keys by which the peers of one shared key or one CA recognize each other before they show who they are. They
+ * grant no access.
+ */
 public final class DiscoverySecrets {
     static final int BYTES = 32;
 

@@ -129,8 +129,8 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
     }
 
     /**
-     * Lets the remote peer read our alert. Closing at once would reset the connection while that peer still writes, and it could not tell
-     * a rejection from an abandoned handshake. The handshake's timer bounds the wait.
+     * Lets the remote peer read our alert. Closing at once would reset the connection while that peer still writes, and
+     * it could not tell a rejection from an abandoned handshake. The handshake's timer bounds the wait.
      */
     void awaitRemoteClose() {
         try {

@@ -10,7 +10,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Presents a P-256 key and its certificate in one TLS handshake. They are chosen once the application protocol is negotiated. */
+/**
+ * Presents a P-256 key and its certificate in one TLS handshake. They are chosen once the application protocol is
+ * negotiated.
+ */
 final class HandshakeKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "device";
 

@@ -8,8 +8,9 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 
 /**
- * Streams that report a broken link to TLS as an interruption. After any other exception the JDK invalidates the session with its tickets, and
- * most radio links end by breaking. An error of TLS itself, such as a forged record, still invalidates it.
+ * Streams that report a broken link to TLS as an interruption. After any other exception the JDK invalidates the
+ * session with its tickets, and most radio links end by breaking. An error of TLS itself, such as a forged record,
+ * still invalidates it.
  */
 final class Interruptions {
     private Interruptions() {}

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hosts from which a peer of release 0.1.0 or 0.2.0 is about to dial again. Such a peer cannot respond to a {@link Challenge}, and with
- * a shared key its ClientHello is that of any Java program. So it first gets the certificate of a throwaway key, to which it proves the
- * shared key with its own certificate. Its host is then shown the real certificate, until that peer has connected. Thread-safe.
+ * The hosts from which a peer of release 0.1.0 or 0.2.0 is about to dial again. Such a peer cannot respond to a
+ * {@link Challenge}, and with a shared key its ClientHello is that of any Java program. So it first gets the
+ * certificate of a throwaway key, to which it proves the shared key with its own certificate. Its host is then shown
+ * the real certificate, until that peer has connected. Thread-safe.
  */
 final class LegacyDiallers {
     /** @param host null for any: the peer has come from two in a row, as it does behind a pool of proxies */

@@ -14,7 +14,10 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The handshake of the peer that was dialled. It reads the ClientHello itself, and decides which certificate the dialler may see. */
+/**
+ * The handshake of the peer that was dialled. It reads the ClientHello itself, and decides which certificate the
+ * dialler may see.
+ */
 final class ListenerHandshake extends Handshake {
     private static final byte[] UNEXPECTED_MESSAGE_ALERT = {21, 3, 3, 0, 2, 2, 10};
 

@@ -7,7 +7,10 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The certificate and grant of a login. It is a {@link PeerCredential} where peers run TLS, and an {@link EncodedCredential} in a browser. */
+/**
+ * The certificate and grant of a login. It is a {@link PeerCredential} where peers run TLS, and an
+ * {@link EncodedCredential} in a browser.
+ */
 public interface LoginCredential {
     /** Reads what {@link #addTo} wrote. */
     @FunctionalInterface
@@ -39,6 +42,9 @@ public interface LoginCredential {
         return successor == null ? List.of(authorityKey()) : List.of(successor.authorityKey(), authorityKey());
     }
 
-    /** Adds {@code certificate}, {@code caCertificates}, {@code discoverySecrets} and {@code grant} to the response to a login. */
+    /**
+     * Adds {@code certificate}, {@code caCertificates}, {@code discoverySecrets} and {@code grant} to the response to a
+     * login.
+     */
     Value.Struct.Builder addTo(Value.Struct.Builder fields);
 }

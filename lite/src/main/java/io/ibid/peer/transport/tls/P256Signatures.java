@@ -9,7 +9,10 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.util.Arrays;
 
-/** ECDSA with SHA-256. Peers exchange a signature as two numbers of 32 bytes (IEEE P1363), but Conscrypt offers only DER. */
+/**
+ * ECDSA with SHA-256. Peers exchange a signature as two numbers of 32 bytes (IEEE P1363), but Conscrypt offers only
+ * DER.
+ */
 public final class P256Signatures {
     private static final String ALGORITHM = "SHA256withECDSA";
     private static final int NUMBER_BYTES = Signatures.BYTES / 2;

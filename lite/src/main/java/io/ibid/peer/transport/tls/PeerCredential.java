@@ -16,12 +16,12 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer needs to authenticate with other peers of its server: its certificate, the grant that the certificate vouches for, and the
- * server's CA. The certificate holds only the SHA-256 of the encoded grant. The grant itself travels in HELLO, because permissions may be
- * larger than a TLS handshake message.
+ * What a peer needs to authenticate with other peers of its server: its certificate, the grant that the certificate
+ * vouches for, and the server's CA. The certificate holds only the SHA-256 of the encoded grant. The grant itself
+ * travels in HELLO, because permissions may be larger than a TLS handshake message.
  *
- * <p>During the overlap of a rotation, the previous CA signs the certificate, and an extension encloses a second one from the new CA. So a
- * peer shows the same certificate to all, whichever of the two CAs they trust.
+ * <p>During the overlap of a rotation, the previous CA signs the certificate, and an extension encloses a second one
+ * from the new CA. So a peer shows the same certificate to all, whichever of the two CAs they trust.
  *
  * @param successor the enclosed certificate with the new CA; null outside an overlap
  * @param discoverySecret of the CA; null if release 0.2.0 has issued or stored the login
@@ -46,7 +46,10 @@ public record PeerCredential(
     /** The certificate extension with the certificate of the {@link #successor}. */
     static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
 
-    /** The certificate extension with a peer key that names a server but no longer authenticates it; see {@link Authorities#serverIdentity}. */
+    /**
+     * The certificate extension with a peer key that names a server but no longer authenticates it; see
+     * {@link Authorities#serverIdentity}.
+     */
     static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
 
     /** These extensions are octet strings, whose content follows a tag and a length. */
@@ -57,8 +60,8 @@ public record PeerCredential(
     }
 
     /**
-     * Returns the remote peer's certificate, or the one that it encloses: the first that a CA of this credential has signed. Only that one
-     * proves a grant.
+     * Returns the remote peer's certificate, or the one that it encloses: the first that a CA of this credential has
+     * signed. Only that one proves a grant.
      *
      * @throws CertificateException if there is none, or if it certifies a retired key
      */
@@ -100,7 +103,10 @@ public record PeerCredential(
         }
     }
 
-    /** Null if there is none. The handshake proves the key of the outer certificate, so the enclosed one must have the same. */
+    /**
+     * Null if there is none. The handshake proves the key of the outer certificate, so the enclosed one must have the
+     * same.
+     */
     private static @Nullable X509Certificate enclosedIn(X509Certificate outer) throws CertificateException {
         byte[] extension = CertificateExtensions.find(outer, SUCCESSOR_OID);
         if (extension == null) {

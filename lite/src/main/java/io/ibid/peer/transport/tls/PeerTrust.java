@@ -10,8 +10,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Checks the certificate of a remote peer by its signature alone. The key in the certificate names the peer, so addresses are not compared
- * with names, and {@link Proof} checks the dates.
+ * Checks the certificate of a remote peer by its signature alone. The key in the certificate names the peer, so
+ * addresses are not compared with names, and {@link Proof} checks the dates.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
     private final Verifier verifier;

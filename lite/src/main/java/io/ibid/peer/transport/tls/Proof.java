@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Proof {
 
     /**
-     * @param isBelievedServer whether the remote peer says that it is a server, at a configured address that this side dialled
+     * @param isBelievedServer whether the remote peer says that it is a server, at a configured address that this side
+     *     dialled
      * @throws IbidException with the reason, if the remote peer is rejected
      */
     Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential);
@@ -65,8 +66,9 @@ public sealed interface Proof {
     }
 
     /**
-     * The server's CA has issued the remote peer's certificate, which alone decides its rights and its role. The dates are checked here and
-     * not in the TLS handshake, because an ERROR tells the remote peer the reason and a TLS alert does not.
+     * The server's CA has issued the remote peer's certificate, which alone decides its rights and its role. The dates
+     * are checked here and not in the TLS handshake, because an ERROR tells the remote peer the reason and a TLS alert
+     * does not.
      *
      * @param local this peer's identity at the time of the handshake
      */
@@ -86,7 +88,10 @@ public sealed interface Proof {
             }
         }
 
-        /** The handshake has proved that the remote peer owns its key, so any certificate of our CA for that key is its own. */
+        /**
+         * The handshake has proved that the remote peer owns its key, so any certificate of our CA for that key is its
+         * own.
+         */
         @Override
         public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
             requireKey(PeerCredential.peerKeyOf(remote), peerKey);

@@ -79,8 +79,8 @@ public final class PublicPoint {
     }
 
     /**
-     * The public key that belongs to a private one. The platform has no call for that, but ECDH with the curve's generator gives its x
-     * coordinate, and a signature tells which of the two points with that coordinate it is.
+     * The public key that belongs to a private one. The platform has no call for that, but ECDH with the curve's
+     * generator gives its x coordinate, and a signature tells which of the two points with that coordinate it is.
      */
     public static ECPublicKey key(ECPrivateKey key) throws GeneralSecurityException {
         ECParameterSpec parameters = key.getParams();

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS contexts of radio links under one {@link Identity}, which keep sessions for resumption. Another identity gets new ones, so no session
- * outlasts a renewal, an expiry or a change of user. A resumed session only saves the certificates: HELLO checks dates, permissions and
- * revocations as on any link. Thread-safe.
+ * The TLS contexts of radio links under one {@link Identity}, which keep sessions for resumption. Another identity gets
+ * new ones, so no session outlasts a renewal, an expiry or a change of user. A resumed session only saves the
+ * certificates: HELLO checks dates, permissions and revocations as on any link. Thread-safe.
  */
 final class RadioSessions {
     @FunctionalInterface

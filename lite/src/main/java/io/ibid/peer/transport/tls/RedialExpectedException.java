@@ -3,7 +3,10 @@ package io.ibid.peer.transport.tls;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.peer.transport.stream.ConnectionException;
 
-/** Ends the first of the two connections of a {@linkplain LegacyDiallers peer of an earlier release}. Nothing has failed. */
+/**
+ * Ends the first of the two connections of a {@linkplain LegacyDiallers peer of an earlier release}. Nothing has
+ * failed.
+ */
 public final class RedialExpectedException extends ConnectionException {
     private static final long serialVersionUID = 1L;
 

@@ -18,8 +18,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The P-256 private key that all peers of a group have. Each certifies its own device key with it, so that whoever has the key is let
- * in and nobody else. Whoever learns it can do so for ever: there is no revocation.
+ * The P-256 private key that all peers of a group have. Each certifies its own device key with it, so that whoever has
+ * the key is let in and nobody else. Whoever learns it can do so for ever: there is no revocation.
  */
 public final class SharedKey {
     private static final String CURVE_OID = "1.2.840.10045.3.1.7";
@@ -49,7 +49,8 @@ public final class SharedKey {
     /**
      * Reads base64 of a PKCS#8 key, with or without the lines of PEM around it.
      *
-     * @throws IbidException {@code validation/invalid} when it is none, or not on the curve P-256; the message does not hold the text
+     * @throws IbidException {@code validation/invalid} when it is none, or not on the curve P-256; the message does not
+     *     hold the text
      */
     public static SharedKey parse(String text) {
         String digits = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
@@ -72,7 +73,10 @@ public final class SharedKey {
         return new IbidException(ErrorCode.VALIDATION, "the shared key cannot be used: " + why, cause);
     }
 
-    /** Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its group too. */
+    /**
+     * Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its
+     * group too.
+     */
     X509Certificate certify(PublicKey device, String peerKey) {
         return certify(device, "ibid shared key", peerKey);
     }

@@ -10,12 +10,13 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS 1.3 between peers. Both present their device key, certified either with the shared key or by their server's CA. Two peers that
- * both have a shared key use it. The choice is negotiated by ALPN; the listener selects no protocol for the shared key.
+ * Mutual TLS 1.3 between peers. Both present their device key, certified either with the shared key or by their
+ * server's CA. Two peers that both have a shared key use it. The choice is negotiated by ALPN; the listener selects no
+ * protocol for the shared key.
  *
- * <p>Conscrypt does not tell the protocol during the handshake. So the listener reads the offer itself ({@link ClientHello}), and the
- * dialler sees the choice in the listener's certificate. A {@link Challenge} keeps that certificate from strangers. Only radio links
- * {@linkplain RadioSessions resume sessions}. Thread-safe.
+ * <p>Conscrypt does not tell the protocol during the handshake. So the listener reads the offer itself
+ * ({@link ClientHello}), and the dialler sees the choice in the listener's certificate. A {@link Challenge} keeps that
+ * certificate from strangers. Only radio links {@linkplain RadioSessions resume sessions}. Thread-safe.
  */
 public final class Tls {
     private final KeyPair device;

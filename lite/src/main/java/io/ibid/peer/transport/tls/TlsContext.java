@@ -17,8 +17,9 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates that a handshake shows and trusts, and the sessions that it may resume. A listener has chosen one credential, and its
- * context may serve several handshakes at once. A dialler may have both, follows the listener's certificate, and runs one at a time.
+ * The certificates that a handshake shows and trusts, and the sessions that it may resume. A listener has chosen one
+ * credential, and its context may serve several handshakes at once. A dialler may have both, follows the listener's
+ * certificate, and runs one at a time.
  */
 final class TlsContext {
     static final String WRONG_SHARED_KEY =

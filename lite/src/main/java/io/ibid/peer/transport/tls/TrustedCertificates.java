@@ -16,7 +16,10 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Trust in a private CA for {@code https} and {@code wss}. As with curl's {@code --cacert}, it replaces the system's CAs. */
+/**
+ * Trust in a private CA for {@code https} and {@code wss}. As with curl's {@code --cacert}, it replaces the system's
+ * CAs.
+ */
 public final class TrustedCertificates {
     /** Several times the bundle of all public CAs. What follows in a longer file is not read. */
     private static final int READ_BYTES = 4 << 20;

@@ -27,7 +27,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a tunnel's mutual TLS 1.3, on the platform's {@link SSLEngine}. It has a context of its own, so no session is ever resumed. */
+/**
+ * One end of a tunnel's mutual TLS 1.3, on the platform's {@link SSLEngine}. It has a context of its own, so no session
+ * is ever resumed.
+ */
 final class TunnelSession implements TunnelSecurity.Session {
     private static final String NO_TUNNEL = "the remote peer does not speak the protocol of tunnels";
 
@@ -54,7 +57,10 @@ final class TunnelSession implements TunnelSecurity.Session {
     /** The beginning of a TLS record. */
     private byte[] unread = new byte[0];
 
-    /** Chosen by the offer in the {@link ClientHello} on the side that accepts, and by the responder's certificate on the other. */
+    /**
+     * Chosen by the offer in the {@link ClientHello} on the side that accepts, and by the responder's certificate on
+     * the other.
+     */
     private @Nullable Trust chosen;
 
     private @Nullable Remote remote;
@@ -137,7 +143,10 @@ final class TunnelSession implements TunnelSecurity.Session {
         remote = new Remote(key, proof);
     }
 
-    /** Conscrypt does not tell the protocol yet. Only a server with a link key needs to know, since it has two certificates of a kind. */
+    /**
+     * Conscrypt does not tell the protocol yet. Only a server with a link key needs to know, since it has two
+     * certificates of a kind.
+     */
     private Trust chosenByResponder(X509Certificate certificate) throws CertificateException {
         List<Trust> ofKind = trusts.stream()
                 .filter(each ->

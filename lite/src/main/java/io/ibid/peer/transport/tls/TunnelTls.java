@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whom this peer trusts at the far end of a tunnel: the same peers as on a link ({@link Tls}). The ALPN names differ from those of
- * links, so that a relay cannot splice a tunnel into a link.
+ * Decides whom this peer trusts at the far end of a tunnel: the same peers as on a link ({@link Tls}). The ALPN names
+ * differ from those of links, so that a relay cannot splice a tunnel into a link.
  *
- * <p>A peer without any credential has only its device key to show, and cannot tell a server from a stranger. It accepts a tunnel only over a
- * link that it has dialled itself, which is on loopback.
+ * <p>A peer without any credential has only its device key to show, and cannot tell a server from a stranger. It
+ * accepts a tunnel only over a link that it has dialled itself, which is on loopback.
  */
 public final class TunnelTls implements TunnelSecurity {
     private static final String BY_SHARED_KEY = "ibid-tunnel-shared-key";

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that can lose power. Then each sector that was written since its file was last forced is there or not, by the seed; a file may be
- * shorter, and files that were made or deleted since the directory was last forced may be missing or back.
+ * A directory that can lose power. Then each sector that was written since its file was last forced is there or not, by
+ * the seed; a file may be shorter, and files that were made or deleted since the directory was last forced may be
+ * missing or back.
  */
 final class FrailFolder implements Folder {
 
@@ -29,7 +30,10 @@ final class FrailFolder implements Folder {
     @Nullable
     Error sudden;
 
-    /** Whether the next fsync of a file fails. As on Linux, its sectors then count as clean although they are not on disk. */
+    /**
+     * Whether the next fsync of a file fails. As on Linux, its sectors then count as clean although they are not on
+     * disk.
+     */
     boolean failsFsync;
 
     FrailFolder(Random random) {

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** What a storage does with a journal: it keeps entries in memory, from where they get to a safe place sooner or later. */
+/**
+ * What a storage does with a journal: it keeps entries in memory, from where they get to a safe place sooner or later.
+ */
 final class Notebook implements Journal.Home, Journal.Lengths {
 
     private record Line(int number, long position) {}

@@ -175,7 +175,10 @@ public final class MdnsDiscoveryTest {
         }
     }
 
-    /** Returns the name in the next response of the peer with such a TTL. Other tests send on loopback too, malformed packets included. */
+    /**
+     * Returns the name in the next response of the peer with such a TTL. Other tests send on loopback too, malformed
+     * packets included.
+     */
     private static String awaitRecord(DatagramSocket listener, Peer peer, IntPredicate ttl) throws IOException {
         while (true) {
             DatagramPacket packet = new DatagramPacket(new byte[9_000], 9_000);

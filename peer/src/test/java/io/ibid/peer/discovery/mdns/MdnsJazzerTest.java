@@ -10,7 +10,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Random;
 
-/** A packet arrives from a peer and from an ordinary DNS client. What this peer sends afterwards must still be well formed. */
+/**
+ * A packet arrives from a peer and from an ordinary DNS client. What this peer sends afterwards must still be well
+ * formed.
+ */
 class MdnsJazzerTest implements FuzzTarget {
     private static final InetSocketAddress CLIENT = new InetSocketAddress(SOURCE.getAddress(), 40_000);
     private static final String NAME = "0123456789abcdef";

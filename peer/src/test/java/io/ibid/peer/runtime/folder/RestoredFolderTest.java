@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are put back and folders that are copied, with real files: nothing that others have is lost, nothing written is dropped. */
+/**
+ * Backups that are put back and folders that are copied, with real files: nothing that others have is lost, nothing
+ * written is dropped.
+ */
 class RestoredFolderTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Folders that are rolled back in place, or copied and run twice, on real files and sockets. Both histories must survive. */
+/**
+ * Folders that are rolled back in place, or copied and run twice, on real files and sockets. Both histories must
+ * survive.
+ */
 @Tag("slow")
 class RolledBackFolderTest {
     private static final List<String> LOOPBACK = List.of("127.0.0.1:0");

@@ -233,7 +233,10 @@ class SalvageTest {
         }
     }
 
-    /** Ten documents of 50 kB, and a newer table that overwrites the first. Damages the older table at the value of one of them. */
+    /**
+     * Ten documents of 50 kB, and a newer table that overwrites the first. Damages the older table at the value of one
+     * of them.
+     */
     private Path closedWithDamagedValueOf(int id) throws IOException {
         try (OpenDatabase database = open(folder())) {
             Folders.fill(database, "c", 10, 50_000);

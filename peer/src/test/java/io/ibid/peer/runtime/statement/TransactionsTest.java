@@ -167,7 +167,10 @@ class TransactionsTest {
         assertThat(run("SELECT n FROM c WHERE _id = 1")).isEqualTo("{\"n\":2}");
     }
 
-    /** A test sets the timeout only while it must apply, since any thread may pause for a second. Works inside a transaction too. */
+    /**
+     * A test sets the timeout only while it must apply, since any thread may pause for a second. Works inside a
+     * transaction too.
+     */
     private void setIdleTimeout(int seconds) {
         CompletableFuture.runAsync(
                         () -> run("ALTER SYSTEM SET transaction_idle_timeout_seconds = " + seconds),

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import net.jpountz.lz4.LZ4Factory;
 
-/** The input is expanded as a remote peer's block. It is also compressed, and then both we and lz4-java must restore it. */
+/**
+ * The input is expanded as a remote peer's block. It is also compressed, and then both we and lz4-java must restore it.
+ */
 class Lz4BlockJazzerTest implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {

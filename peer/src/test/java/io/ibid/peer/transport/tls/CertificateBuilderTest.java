@@ -28,7 +28,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The releases have built their certificates with Bouncy Castle, and signed with the JDK's P1363 format. Both are the references here. */
+/**
+ * The releases have built their certificates with Bouncy Castle, and signed with the JDK's P1363 format. Both are the
+ * references here.
+ */
 @Tag("slow")
 @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates
 class CertificateBuilderTest {

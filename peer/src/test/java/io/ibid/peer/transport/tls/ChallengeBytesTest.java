@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Bytes on which the peers and servers of all releases must agree. They were computed with Python's hmac and zlib, and never change. */
+/**
+ * Bytes on which the peers and servers of all releases must agree. They were computed with Python's hmac and zlib, and
+ * never change.
+ */
 final class ChallengeBytesTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final byte[] CLIENT_HELLO = HEX.parseHex("160301000401000000");

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One peer has Conscrypt's TLS and the other the JDK's. A handshake keeps the provider that was first when it began. */
+/**
+ * One peer has Conscrypt's TLS and the other the JDK's. A handshake keeps the provider that was first when it began.
+ */
 @Tag("slow")
 class MixedProvidersTest {
     private static final SharedKey KEY = SharedKey.parse(SharedKey.generatePem());

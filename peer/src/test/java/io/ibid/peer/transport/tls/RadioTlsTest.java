@@ -71,7 +71,10 @@ class RadioTlsTest {
         });
     }
 
-    /** The positions at which all these connections have the same byte, with that byte. Only the dialler could send a ticket in clear. */
+    /**
+     * The positions at which all these connections have the same byte, with that byte. Only the dialler could send a
+     * ticket in clear.
+     */
     private static Set<String> constantBytes(List<TappedLink> links) {
         List<byte[]> sent =
                 links.stream().map(link -> link.dialler().sent().toByteArray()).toList();

@@ -34,7 +34,9 @@ class StrangerTest {
 
     StrangerTest() throws GeneralSecurityException {}
 
-    /** Dials as releases up to 0.2.0 do, but trusts any certificate. Returns whether the listener has accepted the link. */
+    /**
+     * Dials as releases up to 0.2.0 do, but trusts any certificate. Returns whether the listener has accepted the link.
+     */
     private boolean dialPlainly(Device listener, @Nullable CertifiedKey own, String versions, String... protocols)
             throws Exception {
         TappedLink.Side client = plain -> {

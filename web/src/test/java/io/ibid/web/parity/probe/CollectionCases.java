@@ -36,7 +36,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The JDK's collections and streams, as far as the engine calls them. The collections last through all rounds of a case. */
+/**
+ * The JDK's collections and streams, as far as the engine calls them. The collections last through all rounds of a
+ * case.
+ */
 final class CollectionCases {
     private final NavigableMap<Integer, Integer> tree = new TreeMap<>();
     private final NavigableSet<Integer> sorted = new TreeSet<>();

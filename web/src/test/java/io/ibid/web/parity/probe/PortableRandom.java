@@ -6,7 +6,10 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Replaces the JDK's generators on both sides, because TeaVM lacks some and draws other numbers from the rest. SplitMix64. */
+/**
+ * Replaces the JDK's generators on both sides, because TeaVM lacks some and draws other numbers from the rest.
+ * SplitMix64.
+ */
 public final class PortableRandom extends Random {
     private long state;
 

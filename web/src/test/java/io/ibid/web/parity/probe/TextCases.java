@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
-/** The JDK's strings and bytes, as far as the engine calls them. The characters are older than any runtime's version of Unicode. */
+/**
+ * The JDK's strings and bytes, as far as the engine calls them. The characters are older than any runtime's version of
+ * Unicode.
+ */
 final class TextCases {
     private static final List<String> PIECES = List.of(
             "a", "a", "A", "1", "0", "-", "+", ".", "e", ",", "=", " ", "\t", "\0", "\u001f", "\u0085", "\u00a0",

@@ -78,7 +78,10 @@ public final class Transcript {
         return catchThrowable(code);
     }
 
-    /** Leaves out what Java does not specify: the order of hash tables, the JDK's messages, and the text of arbitrary objects. */
+    /**
+     * Leaves out what Java does not specify: the order of hash tables, the JDK's messages, and the text of arbitrary
+     * objects.
+     */
     private static String describe(Object observed) {
         return switch (observed) {
             case null -> "null";
