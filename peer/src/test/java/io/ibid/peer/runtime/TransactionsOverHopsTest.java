@@ -56,6 +56,8 @@ class TransactionsOverHopsTest {
                     new Witness(far, "orders", ORDERS, "lines", LINES),
                     new Witness(far, "lines", LINES, "orders", ORDERS));
             witnesses.forEach(Witness::watch);
+            awaitCompleteSubscriptions(relay, 2);
+            awaitCompleteSubscriptions(far, 1);
             for (int t = 1; t <= TRANSACTIONS; t++) {
                 commit(source, t);
             }
@@ -74,6 +76,16 @@ class TransactionsOverHopsTest {
 
     private OpenDatabase open(String name) {
         return OpenDatabase.open(DatabaseOptions.peer(folder.resolve(name), "shop"));
+    }
+
+    /**
+     * Causal order holds among subscriptions that are complete on every connection. Until then, a sender may know only
+     * one of the two.
+     */
+    private static void awaitCompleteSubscriptions(OpenDatabase database, int connections) {
+        String query = "SELECT * FROM system:sync_subscriptions WHERE state = 'complete' AND object_length(links) = "
+                + connections;
+        Wait.explained(() -> "complete subscriptions").untilValue(() -> rows(database, query), count -> count == 2);
     }
 
     private static void commit(OpenDatabase source, int t) {
@@ -110,8 +122,11 @@ class TransactionsOverHopsTest {
     }
 
     private static long count(OpenDatabase database, String collection) {
-        try (Execution execution =
-                database.execute("SELECT * FROM " + collection, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+        return rows(database, "SELECT * FROM " + collection);
+    }
+
+    private static long rows(OpenDatabase database, String query) {
+        try (Execution execution = database.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             return execution.rest().size();
         }
     }
