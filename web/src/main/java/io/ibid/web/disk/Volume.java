@@ -114,8 +114,9 @@ final class Volume {
         return used;
     }
 
+    /** Adds the unlisted pages to {@link #ORPHANS}, which still exists if the last opening has failed. */
     private void adoptOrphans(BitSet used) throws IOException {
-        Inode orphans = new Inode();
+        Inode orphans = named.getOrDefault(ORPHANS, new Inode());
         for (int page = used.nextClearBit(0); page < pages.count(); page = used.nextClearBit(page + 1)) {
             if (!pages.isBlank(page)) {
                 orphans.add(page);

@@ -8,7 +8,7 @@ import io.ibid.web.engine.Loop;
 import java.util.function.Consumer;
 
 /** Repeats a statement that has met damage once the store is salvaged, so that the app sees no error. */
-record SalvageRetries(DamageWatch watch, Loop loop, CallOrder order) {
+record SalvageRetries(DamageWatch watch, Loop loop, CallOrder order, Transactions transactions) {
     /**
      * Returns false if the call must fail: the salvage would wait for its transaction, or a later write of its page has
      * started.
@@ -18,7 +18,10 @@ record SalvageRetries(DamageWatch watch, Loop loop, CallOrder order) {
      */
     boolean schedule(Call call, Throwable failure, Consumer<Runnable> again) {
         boolean isDamage = failure instanceof DamagedFileException || failure instanceof SalvageInterruption;
-        if (!isDamage || call.flag("isNested") || !order.runsAtMostOne(call.client())) {
+        if (!isDamage
+                || call.flag("isNested")
+                || transactions.hasWriting(call.client())
+                || !order.runsAtMostOne(call.client())) {
             return false;
         }
         Runnable release = order.hold(call.client());

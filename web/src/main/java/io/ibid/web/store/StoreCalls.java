@@ -46,10 +46,11 @@ public final class StoreCalls {
         Rights rights = new Rights(false, false);
         this.runner = new StatementRunner(database, rights, (text, preparation) -> preparation.get(), null);
         this.order = new CallOrder(loop);
-        this.retries = new SalvageRetries(database.damageWatch(), loop, order);
+
         this.writes = new Writes(database, loop);
         this.settings = new SharedSettings(database, loop);
         this.transactions = new Transactions(runner, loop, writes, order, warnings, pings);
+        this.retries = new SalvageRetries(database.damageWatch(), loop, order, transactions);
         this.observers = new Observers(runner, loop, order, warnings);
     }
 

@@ -139,6 +139,14 @@ final class Transactions {
         return () -> false;
     }
 
+    /** Returns whether a read-write transaction of the client is open, or waits for the write lock. */
+    boolean hasWriting(String client) {
+        return queued.stream().anyMatch(key -> key.client().equals(client))
+                || open.entrySet().stream()
+                        .anyMatch(
+                                entry -> entry.getKey().client().equals(client) && entry.getValue() instanceof Writing);
+    }
+
     void execute(Call call) {
         Phase phase = open.get(Key.of(call));
         if (phase instanceof Reading reading) {

@@ -13,6 +13,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.web.TestEngine;
+import io.ibid.web.engine.TestCalls;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -290,6 +291,47 @@ class VolumeDamageTest {
             assertThat(countOrders(engine)).isBetween(ORDERS - ORDERS_OF_A_BLOCK, ORDERS - 1);
             assertThat(engine.engine.database().losses().rows()).isNotEmpty();
             engine.host.advance(60_000);
+        }
+    }
+
+    /** A repeated write would undo the later transaction, and a repeated read would wait for its own transaction. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT * FROM orders", "UPDATE orders SET paid = true"})
+    void aStatementIsNotRepeatedBehindALaterTransactionOfItsPage(String statement) {
+        addOrders(0, ORDERS);
+        try (TestEngine engine = new TestEngine(options, files)) {
+            byte[] bytes = files.file(HostFiles.PAGES).cached;
+            int at = new String(bytes, ISO_8859_1).indexOf("order 100 ");
+            Arrays.fill(bytes, at, at + 8, (byte) 0);
+            if (statement.startsWith("SELECT")) {
+                engine.page.send("transaction.begin", "{}").reply();
+            }
+            TestCalls.Sent damaged =
+                    engine.page.send("store.execute", Value.Struct.EMPTY.with("query", Value.of(statement)));
+            engine.page.send("transaction.begin", "{}");
+            engine.host.settle();
+            assertThat(damaged.hasEnded()).isTrue();
+            assertThat(damaged.error()).startsWith("store/corrupt").contains("try again");
+        }
+    }
+
+    @Test
+    void anOpeningThatFailsDoesNotDiscardThePagesThatNoCatalogNames() throws IOException {
+        addOrders(0, 10);
+        ModelFiles older = files.afterKill();
+        addOrders(10, 10);
+        ModelFiles mixed = files.afterKill();
+        List.of(HostFiles.CATALOG_A, HostFiles.CATALOG_B)
+                .forEach(name -> mixed.file(name).set(older.file(name).cached.clone()));
+        long keptBytes = new Volume(mixed.afterKill(), () -> {}).length(Volume.ORPHANS);
+        assertThat(keptBytes).isPositive();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> new TestEngine(ENCRYPTED, mixed)).hasMessageContaining("not encrypted");
+        }
+        try (VolumeFile kept = new Volume(mixed, () -> {}).open(Volume.ORPHANS)) {
+            byte[] content = new byte[(int) kept.length()];
+            kept.read(0, content, content.length);
+            assertThat(new String(content, ISO_8859_1).contains("order 17 ")).isTrue();
         }
     }
 
