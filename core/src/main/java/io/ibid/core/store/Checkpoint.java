@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of a store at one commit, with all complete attachments. Written into an empty storage, they make a store
- * that passes the check. The snapshots stay the caller's. One thread.
+ * that passes the check. The caller keeps ownership of the snapshots. Confined to one thread.
  *
- * <p>Attachment contents arrive without a commit, so the snapshot of the newest commit may lack some. Their rows come
- * from a second, later snapshot.
+ * <p>Blobs arrive without a commit, so the snapshot of the newest commit may lack some. Their rows therefore come from
+ * a second, later snapshot.
  */
 public final class Checkpoint {
-    /** A location marker that fits no folder. */
+    /** A location marker that matches no folder. */
     private static final String RESTORED = "restored";
 
     @FunctionalInterface
@@ -52,7 +52,7 @@ public final class Checkpoint {
     private final Snapshot tables;
     private final Snapshot contents;
     private final long commit;
-    /** Entries that take the place of stored ones; an empty one leaves its key out. */
+    /** Entries that replace stored ones. An empty value omits its key. */
     private final NavigableMap<byte[], Optional<byte[]>> replacements = new TreeMap<>(Arrays::compareUnsigned);
 
     /**
@@ -66,15 +66,15 @@ public final class Checkpoint {
     }
 
     /**
-     * Makes a store that was loaded from a checkpoint take a new store id when it is first opened, wherever it lies.
+     * Makes a store that was loaded from a checkpoint take a new store id when it is first opened, in whichever folder.
      */
     public static void markRestored(Batch batch) {
         batch.put(Keys.meta(Keys.PLACE), new ByteWriter(16).text(RESTORED).toByteArray());
     }
 
     /**
-     * The write that makes a replica's store take a new store id when a leader next opens it, as a store of another
-     * device does.
+     * Returns the batch that makes a replica's store take a new store id when a leader next opens it, like a store that
+     * was copied from another device.
      */
     public static Batch disown(Snapshot store) {
         Batch batch = new Batch();
@@ -92,12 +92,14 @@ public final class Checkpoint {
         return commit;
     }
 
-    /** The stored values of one namespace of the local state, without the replacements. */
+    /** Returns the stored values of one namespace of the local state, without the replacements. */
     public SortedMap<String, Value> localState(String namespace) {
         return LocalStateTable.list(tables, namespace);
     }
 
-    /** Gives each feed the definition that the function makes of the stored one. The store itself does not change. */
+    /**
+     * Replaces each feed's definition in the checkpoint with the function's result. The store itself does not change.
+     */
     public void replaceFeeds(UnaryOperator<FeedDefinition> change) {
         FeedSet.load(tables)
                 .definitions()
@@ -112,10 +114,7 @@ public final class Checkpoint {
                 (key, value) -> value.ifPresentOrElse(row -> batch.put(key, row), () -> batch.remove(key)));
     }
 
-    /**
-     * Gives one namespace of the local state these values in place of the stored ones. The store itself does not
-     * change.
-     */
+    /** Replaces the values of one namespace of the local state in the checkpoint. The store itself does not change. */
     public void replaceLocalState(String namespace, Map<String, Value> values) {
         for (String name : LocalStateTable.list(tables, namespace).keySet()) {
             replacements.put(LocalStateTable.put(namespace, name, null).key(), Optional.empty());
@@ -126,7 +125,7 @@ public final class Checkpoint {
         });
     }
 
-    /** Visits every entry of any snapshot as it is, in the order of their keys. */
+    /** Visits every entry of a snapshot unchanged, in key order. */
     public static <E extends Exception> void forEachRawEntry(Snapshot snapshot, EntryVisitor<E> visitor) throws E {
         scan(snapshot, new byte[0], null, visitor);
     }
@@ -186,7 +185,7 @@ public final class Checkpoint {
         });
     }
 
-    /** The head of the attachment that a row belongs to; null unless the attachment is complete. */
+    /** Returns the header of the attachment that a row belongs to, or null unless the attachment is complete. */
     private BlobTable.@Nullable Head completeHead(byte[] rowKey) {
         byte[] key = Keys.attachment(Keys.BLOB_HEAD, BlobTable.idOf(rowKey));
         byte[] value = contents.get(key);
@@ -201,7 +200,7 @@ public final class Checkpoint {
         return head.isWhole() ? head : null;
     }
 
-    /** An attachment's row begins with the commit at which it was written, which must not lie beyond the checkpoint. */
+    /** Caps the commit with which an attachment's row begins, since no row may be newer than the checkpoint. */
     private byte[] withinCommit(byte[] row) {
         ByteReader in = new ByteReader(row);
         if (in.varint() <= commit) {
@@ -215,8 +214,8 @@ public final class Checkpoint {
     }
 
     /**
-     * Takes a new cursor now and then, because an open one keeps the storage from deleting the files that it has
-     * compacted.
+     * Scans a range. Reopens the cursor periodically, because an open cursor keeps the storage from deleting compacted
+     * files.
      */
     private static <E extends Exception> void scan(
             Snapshot snapshot, byte[] from, byte @Nullable [] to, EntryVisitor<E> visitor) throws E {

@@ -19,8 +19,8 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit: its number, what it touched, and the store before and after. Images of documents are read from the
- * snapshots when a reader asks. Immutable; holds both snapshots until closed.
+ * One commit: its number, the documents that it touched, and the store's state before and after it. Documents are read
+ * from the two snapshots on demand. Immutable; holds both snapshots until it is closed.
  */
 public final class Commit implements AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class Commit implements AutoCloseable {
     private final @Nullable StoreId origin;
     private final Published before;
     private final Published after;
-    /** Null: to be read back from the change index, because what is large is never held in memory. */
+    /** Null for a large commit, whose touched documents are read back from the change index to bound memory. */
     private final @Nullable List<Touch> touched;
 
     private final SortedSet<String> collections;
@@ -70,27 +70,27 @@ public final class Commit implements AutoCloseable {
         return id;
     }
 
-    /** The hybrid clock when it was decided. */
+    /** Returns the time of the hybrid clock at which the commit was decided. */
     public long hlc() {
         return hlc;
     }
 
-    /** The store whose unit it is; null for a commit of this database. */
+    /** Returns the store that sent the commit's unit, or null for a local commit. */
     public @Nullable StoreId origin() {
         return origin;
     }
 
-    /** The store before; borrowed, {@link Published#acquire} it to keep it. */
+    /** Returns the state before the commit. It is borrowed: call {@link Published#acquire} to keep it. */
     public Published before() {
         return before;
     }
 
-    /** The store behind; borrowed, {@link Published#acquire} it to keep it. */
+    /** Returns the state after the commit. It is borrowed: call {@link Published#acquire} to keep it. */
     public Published after() {
         return after;
     }
 
-    /** The collections with a touched document. */
+    /** Returns the collections that have a touched document. */
     public SortedSet<String> collections() {
         return collections;
     }
@@ -101,23 +101,23 @@ public final class Commit implements AutoCloseable {
     }
 
     /**
-     * The documents that lack changes of their retained copy, which this commit has dropped. That happens when an
-     * evicted id is inserted again, or comes back for another user. They are not touched, but remote peers must hear of
-     * them as of evicted ones.
+     * Returns the documents that lack changes of a retained copy which this commit has dropped. That happens when an
+     * evicted id is inserted again, or comes back for another user. These documents are not touched, but they must be
+     * reported to remote peers like evicted ones.
      */
     public List<DocumentKey> behindReleasedCopy() {
         return behindReleasedCopy;
     }
 
     /**
-     * The documents that changed, each once. May be scanned several times while the commit is open; a scan that stops
-     * early costs nothing.
+     * Returns the changed documents, each once. They may be scanned several times while the commit is open, and a scan
+     * that stops early needs no closing.
      */
     public Iterable<Touch> touched() {
         return touched != null ? touched : this::readBack;
     }
 
-    /** Whether there are so many of them that a scan reads the change index. */
+    /** Whether so many documents were touched that {@link #touched} reads them from the change index. */
     public boolean isLarge() {
         return touched == null;
     }
@@ -164,22 +164,22 @@ public final class Commit implements AutoCloseable {
     }
 
     /**
-     * Of a unit: the documents of which this store knew more than the sender, at most
-     * {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}.
+     * Returns the documents of a unit for which the sender needs a repair, because this store has changes that the
+     * sender lacks. Lists at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}.
      */
     public List<DocumentKey> repairs() {
         return repairs;
     }
 
     /**
-     * The attachments that documents have begun to refer to. A list that reaches
+     * Returns the attachments that documents have begun to refer to. A list that reaches
      * {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete.
      */
     public List<AttachmentId> newReferences() {
         return newReferences;
     }
 
-    /** The tokens whose undelivered contents the application has given up. */
+    /** Returns the tokens whose undelivered blobs the application has discarded. */
     public List<Reference> givenUpContents() {
         return givenUpContents;
     }

@@ -2,26 +2,27 @@ package io.ibid.core.store;
 
 import io.ibid.core.store.change.Need;
 
-/** What became of a submitted {@code Decision}. */
+/** The outcome of a submitted {@code Decision}. */
 public sealed interface Decided {
 
     /** The change is durable and published. The commit is open only during the call that delivers it. */
     record Committed(Commit commit) implements Decided {}
 
     /**
-     * No document changed and no commit was made; what the decision wrote beside (tokens) and the head it was compared
-     * with are durable.
+     * No document changed, so no commit was made. The decision's side puts, such as resume tokens, are durable, and so
+     * is the state that it read.
      *
-     * @param headCommit the newest commit when it was decided
+     * @param headCommit the newest commit at the time of the decision
      */
     record NothingToDo(long headCommit) implements Decided {}
 
-    /** A unit was refused, nothing was written. */
+    /** A unit was rejected, and nothing was written. */
     record Needed(Need need) implements Decided {}
 
     /**
-     * Nothing was written, or, when the storage failed, it is unknown until the database is opened again
-     * ({@link io.ibid.core.error.ErrorCode#STORE_BACKEND}).
+     * The write has failed. Nothing was written, unless the storage itself failed
+     * ({@link io.ibid.core.error.ErrorCode#STORE_BACKEND}): then the outcome is unknown until the database is opened
+     * again.
      */
     record Failed(Throwable cause) implements Decided {}
 }

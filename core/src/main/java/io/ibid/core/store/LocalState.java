@@ -20,15 +20,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small durable map of values by namespace and name, for what a node knows besides documents: API keys, revocations,
- * settings. It is never synced, and no statement reads it. It lives in the store, so backups, salvages and new store
- * ids keep it.
+ * A small durable map of values by namespace and name, for a node's data other than documents: API keys, revocations
+ * and settings. It is never synced, and no statement reads it. It lives in the store, so backups, salvages and new
+ * store ids keep it.
  *
  * <p>Any thread may read, and sees only durable updates. A read is one lookup or one range scan in the published
  * snapshot.
  */
 public final class LocalState {
-    /** Puts and removals that take effect together. Of several for one entry, the last counts. One thread. */
+    /** Puts and removals that take effect together. The last operation on an entry wins. Confined to one thread. */
     public static final class Update {
         private final SortedMap<byte[], SidePut> writes = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -51,7 +51,7 @@ public final class LocalState {
     private final Supplier<Published> published;
     private final Writer writer;
 
-    /** The size of all entries at the head, counted at the first update. Holder of the write lock only. */
+    /** The size of all entries at the head, counted at the first update. Guarded by the write lock. */
     private long bytes = NOT_COUNTED;
 
     public LocalState(Supplier<Published> published, Writer writer) {
@@ -59,14 +59,14 @@ public final class LocalState {
         this.writer = writer;
     }
 
-    /** The value, or null. */
+    /** Returns the value, or null if there is none. */
     public @Nullable Value get(String namespace, String name) {
         try (Published state = published.get()) {
             return LocalStateTable.get(state.image().snapshot(), namespace, name);
         }
     }
 
-    /** A copy of the namespace's entries, by name. */
+    /** Returns a copy of the namespace's entries, by name. */
     public SortedMap<String, Value> list(String namespace) {
         try (Published state = published.get()) {
             return LocalStateTable.list(state.image().snapshot(), namespace);
@@ -74,9 +74,9 @@ public final class LocalState {
     }
 
     /**
-     * Loop. Writes an update atomically. Updates take effect in the order of these calls.
+     * Writes an update atomically. Must be called on the loop; updates take effect in the order of these calls.
      *
-     * @param done called on the loop: with null once the update is durable and readable, else with the failure. An
+     * @param done called on the loop, with null once the update is durable and readable, or else with the failure. An
      *     update that would grow the state beyond its limit fails with {@code validation/invalid}
      */
     public void update(Update update, Consumer<@Nullable Throwable> done) {

@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code system:losses}: the durable list of what was lost. A row stays until the app deletes it. Any thread may read.
+ * The collection {@code system:losses}, a durable list of lost data. A row stays until the app deletes it. Any thread
+ * may read.
  */
 public final class Losses implements SystemCollection {
     private final Supplier<Published> published;
@@ -32,8 +33,8 @@ public final class Losses implements SystemCollection {
     }
 
     /**
-     * Like {@code system:undelivered}, this shows the work of all users. It omits delivered documents that the present
-     * user may not read.
+     * Returns the losses of all users, like {@code system:undelivered}. Omits delivered documents that the present user
+     * may not read.
      */
     @Override
     public List<Value.Struct> rows() {
@@ -52,9 +53,9 @@ public final class Losses implements SystemCollection {
     }
 
     /**
-     * Loop. Adds rows in a write of their own.
+     * Adds rows in a write of their own. Must be called on the loop.
      *
-     * @param done called on the loop: with null once the rows are durable and readable, else with the failure
+     * @param done called on the loop, with null once the rows are durable and readable, or else with the failure
      */
     public void add(List<Loss> losses, Consumer<@Nullable Throwable> done) {
         List<Loss> copy = List.copyOf(losses);

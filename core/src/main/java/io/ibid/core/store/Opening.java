@@ -28,12 +28,14 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * What opening a storage has found or made.
+ * The result of opening a storage, which either holds a store or gets a new one.
  *
- * <p>A store that is a copy of another, or an old state of itself, continues under a new store id, because its commit
- * numbers would be taken for those that others have seen already. Its remote peers offer it everything anew.
+ * <p>A store that is a copy of another, or an old state of itself, continues under a new store id. Otherwise remote
+ * peers would mistake its new commits for those that they have already seen under the same numbers. They then offer it
+ * all documents again.
  *
- * @param isSettled whether the store has a new mark of its place; else it needs one before it is written
+ * @param isSettled whether this opening has written a new location marker. If not, the store needs one before its first
+ *     write
  */
 record Opening(Names names, Image image, long lease, boolean isSettled) {
     private static final Logger LOG = Logs.of(Opening.class);
@@ -51,14 +53,13 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         if (settles) {
             settle(storage, batch, identity.residence());
         } else {
-            // What a process wrote before it was killed is here, but a power cut could still take it; readers may see
-            // it only now.
+            // The writes of a killed process may not be durable yet. Readers may see them only after an fsync.
             storage.sync();
         }
         return read(storage, settles);
     }
 
-    /** Writes the batch with a new mark of the store's place, durably; older marks are good for nothing then. */
+    /** Writes the batch durably, together with a new location marker, which invalidates all older markers. */
     static void settle(Storage storage, Batch batch, Residence residence) {
         String place = residence.mark();
         if (!place.isEmpty()) {
@@ -127,7 +128,10 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         }
     }
 
-    /** Whether the store needs a new mark of its place at once, because it has none that fits. */
+    /**
+     * Checks the stored identity, and replaces it if the store is a copy. Returns whether the store needs a new
+     * location marker at once.
+     */
     private static boolean claim(Storage storage, Batch batch, StoreIdentity identity, Randomness randomness) {
         try (Snapshot snapshot = storage.snapshot()) {
             Metadata.Identity found = Metadata.identity(snapshot);

@@ -34,11 +34,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database at rest: decided changes go in, commits and snapshots come out.
+ * The stored state of one database. It takes decided changes, and yields commits and snapshots.
  *
- * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the write lock, {@link #publish} and
- * {@link #close} to the loop; {@link #published} may be called by anybody. The lock's handover is what makes one
- * holder's writes visible to the next.
+ * <p>Threads: only the holder of the write lock calls {@link #head} and {@link #write}, and only the loop calls
+ * {@link #publish} and {@link #close}. Any thread may call {@link #published}. Passing the lock on makes one holder's
+ * writes visible to the next.
  *
  * <p>After a failed {@link #write} or fsync the store must not be written until {@link #resume} has succeeded.
  */
@@ -55,7 +55,10 @@ public final class Store implements AutoCloseable {
     private WriteMemory batchMemory = new WriteMemory(account, Long.MAX_VALUE);
     private @Nullable Spill spill;
     private volatile Published published;
-    /** Finishes the change in parts that is decided, but whose application a failure has interrupted. */
+    /**
+     * Finishes a change in parts that has passed its commit point, but was interrupted by a failure. Null if there is
+     * none.
+     */
     private @Nullable Supplier<@Nullable Commit> unfinished;
 
     private boolean isSettled;
@@ -89,13 +92,14 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens the store in a storage, or makes a new one in an empty storage. The storage stays the caller's.
+     * Opens the store in a storage, or creates one in an empty storage. The caller keeps ownership of the storage.
      *
-     * <p>With another device key than before, the storage is a copy: it gets a new store id, because two devices must
-     * not write as one.
+     * <p>If the device key differs from the stored one, the storage is a copy. It then gets a new store id, because two
+     * devices must not write under one identity.
      *
-     * @param hardBoundMs how far ahead of the wall clock a foreign time may be to be accepted, see {@link HybridClock}
-     * @throws IbidException {@code store/format} when another software or version has written it,
+     * @param hardBoundMs how far a remote time may be ahead of the wall clock and still be accepted; see
+     *     {@link HybridClock}
+     * @throws IbidException {@code store/format} when other software or another version has written the store,
      *     {@code validation/invalid} when it belongs to another database, {@code store/corrupt} when it cannot be read
      */
     public static Store open(
@@ -105,8 +109,7 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * A storage in front of another, for {@link #open}, that keeps documents and index entries in memory once they were
-     * read: for storages whose reads are slow.
+     * Wraps a storage whose reads are slow in a cache of documents and index entries, for use with {@link #open}.
      *
      * @param memory the accounts of the database
      */
@@ -124,8 +127,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Bounds the memory of writes: a batch gets half of the account's share at most, and a transaction half as much
-     * before it spills.
+     * Bounds the memory of writes. A batch gets at most half of the account's share, and a transaction spills to disk
+     * at half the size of a batch.
      */
     public void limitMemory(MemoryAccount writes, long batchBytesMax, Storage scratch) {
         account = writes;
@@ -135,28 +138,28 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Changes above this size, in bytes of memory, are written piece by piece from now on ({@code unit_bytes_max}).
-     * Holder of the write lock.
+     * Sets the size, in bytes of memory, above which a change is written in several batches ({@code unit_bytes_max}).
+     * Requires the write lock.
      */
     public void limitBatches(long bytes) {
         batchMemory = new WriteMemory(account, bytes);
     }
 
     /**
-     * Lets transactions put what they write into this storage from now on, when it is more than so many bytes. Of all
-     * that it holds the store uses the table {@code W} alone. Holder of the write lock.
+     * Lets transactions spill their writes to a scratch storage once these exceed {@code keptBytesMax}. The store uses
+     * only the table {@code W} of that storage. Requires the write lock.
      */
     public void spillTo(Storage scratch, long keptBytesMax) {
         spill = new Spill(scratch, new WriteMemory(account, keptBytesMax));
         head.spillTo(spill);
     }
 
-    /** What a {@code Decision} is given. */
+    /** Returns the head, against which a {@code Decision} runs. */
     public Head head() {
         return head;
     }
 
-    /** The newest state that was published. The caller closes it. */
+    /** Returns the newest published state. The caller closes it. */
     public Published published() {
         while (true) {
             Published current = published;
@@ -170,9 +173,10 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Applies a change and writes its batch, not yet durable and visible to the head only.
+     * Applies a change and writes its batch. The result is not yet durable, and only the head sees it.
      *
-     * @return the commit, to be published once durable and to be closed by the caller; null when the change makes none
+     * @return the commit, which the caller publishes once it is durable and then closes; null if the change makes no
+     *     commit
      * @throws IbidException {@code store/backend} when the storage failed
      */
     public @Nullable Commit write(Change change) {
@@ -196,10 +200,7 @@ public final class Store implements AutoCloseable {
         return unfinished.get();
     }
 
-    /**
-     * Runs writes that do not end the open transaction, which therefore keeps what it has spilled. Holder of the write
-     * lock.
-     */
+    /** Runs writes that do not end the open transaction, so that its spilled data is kept. Requires the write lock. */
     public <T> T keepingSpill(Supplier<T> writes) {
         Spill kept = spill;
         spill = null;
@@ -210,7 +211,10 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Any thread. Every write that has not reached its commit point fails with {@code store/closed} from now on. */
+    /**
+     * Makes every write that has not reached its commit point fail with {@code store/closed}, from now on. Any thread
+     * may call this.
+     */
     public void cancelWrites() {
         areWritesCancelled = true;
     }
@@ -223,8 +227,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Tries whether the storage has recovered from a failure, and makes all that was written durable. Holder of the
-     * write lock.
+     * Tests whether the storage has recovered from a failure, and makes all earlier writes durable. Requires the write
+     * lock.
      *
      * @return as {@link #write}, for an unfinished write; otherwise null
      * @throws IbidException {@code store/backend} while the storage still fails
@@ -240,8 +244,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Continues from what the storage holds after a salvage, and publishes that. On the loop, by the holder of the
-     * write lock, once every earlier write is published or has failed.
+     * Reloads the state from the storage after a salvage, and publishes it. The holder of the write lock calls this on
+     * the loop, once every earlier write is published or has failed.
      */
     public void reload() {
         storage.dropCache();
@@ -259,7 +263,7 @@ public final class Store implements AutoCloseable {
         last.close();
     }
 
-    /** Moves the head to the state after a change that the storage has taken. */
+    /** Moves the head to the state after a change that the storage has accepted. */
     private @Nullable Commit advance(Change change, long commitId, Applied applied, Recent recent) {
         Published previous = head.newest();
         Image before = previous.image();
@@ -297,7 +301,7 @@ public final class Store implements AutoCloseable {
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try (output) {
             if (!isSettled) {
-                // From here on the old mark would fit an older state than this.
+                // After this write, the old location marker would also match an older state of the store.
                 Opening.settle(storage, new Batch(), identity.residence());
                 isSettled = true;
             }
@@ -331,7 +335,7 @@ public final class Store implements AutoCloseable {
                 UndeliveredContents.removedBy(change.sidePuts()));
     }
 
-    /** Makes a commit visible to {@link #published}. In the order of commits, once its batch is durable. */
+    /** Makes a commit visible to {@link #published}. Commits are published in order, each once its batch is durable. */
     public void publish(Commit commit) {
         Published last = published;
         if (commit.id() <= last.commitId()) {
@@ -341,7 +345,7 @@ public final class Store implements AutoCloseable {
         last.unpin();
     }
 
-    /** Makes a state visible that is newer than the published one without a commit of its own. As {@link #publish}. */
+    /** Like {@link #publish}, for a newer state that has no commit of its own. */
     public void show(Published state) {
         Published last = published;
         if (state.image().version() < last.image().version()) {
@@ -354,21 +358,21 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** The state behind the last batch that was written, durable or not. Holder of the write lock. */
+    /** Returns the state after the last written batch, which may not be durable yet. Requires the write lock. */
     public Published written() {
         return head.newest();
     }
 
     /**
-     * Finishes what a crash has left of a change in parts, as opening the store does first of all.
+     * Finishes a change in parts that a crash has interrupted. Opening a store does this first.
      *
-     * @throws IbidException {@code store/corrupt} when it cannot be finished
+     * @throws IbidException {@code store/corrupt} when the change cannot be finished
      */
     public static void recover(Storage storage) {
         Parts.recover(storage);
     }
 
-    /** Releases the snapshots that the store holds; others' must be closed by them. Idempotent. */
+    /** Releases the store's own snapshots. Readers must close theirs. Idempotent. */
     @Override
     public void close() {
         if (!closed) {

@@ -21,19 +21,19 @@ public record Undelivered(
         String reason,
         @Nullable String userId,
         long bytes) {
-    /** Nothing is known that stands in its way. */
+    /** No known obstacle keeps the work from being delivered. */
     public static final String WAITING = "waiting";
 
-    /** Another user has left it on this device. */
+    /** Another user has left the work on this device. */
     public static final String OTHER_USER = "otherUser";
 
-    /** The server keeps no content of this size: it is a cluster without an object store. */
+    /** The server stores no blob of this size, because it is a cluster without an object store. */
     public static final String CONTENT_TOO_BIG = "attachmentTooBig";
 
-    /** The content's file on this device is altered, truncated or gone. */
+    /** The blob's file on this device is altered, truncated or missing. */
     public static final String CONTENT_DAMAGED = "attachmentDamaged";
 
-    /** What is to be delivered. */
+    /** The kind of work: a write of a document, a deletion, or an attachment's blob. */
     public enum Kind {
         CHANGE,
         DELETION,

@@ -3,20 +3,20 @@ package io.ibid.core.store;
 import io.ibid.core.store.read.Published;
 import java.util.List;
 
-/** Knows one kind of undelivered work, such as documents or the contents of attachments. Any thread. */
+/** Lists one kind of undelivered work, such as documents or blobs. Any thread may call it. */
 public interface UndeliveredSource {
-    /** The work in this snapshot. The source bounds the list. */
+    /** Returns the undelivered work in a snapshot. The source bounds the list. */
     List<Undelivered> list(Published now);
 
     /**
-     * The greatest commit that may be reported as synced to a remote peer of this role; {@link Long#MAX_VALUE} if
-     * nothing is held back.
+     * Returns the greatest commit that may be reported as synced to a remote peer of this role, or
+     * {@link Long#MAX_VALUE} if nothing is held back.
      */
     long syncedUpTo(Published now, boolean isServer);
 
     /**
-     * Whether a wait for this commit at a server must continue although {@link #syncedUpTo} has passed it: it is a
-     * commit of another user.
+     * Whether a wait for this commit to reach a server must continue although {@link #syncedUpTo} has passed it,
+     * because another user made the commit.
      */
     default boolean holdsBack(Published now, long commit) {
         return false;

@@ -3,26 +3,26 @@ package io.ibid.core.store;
 import io.ibid.core.store.decision.Decision;
 import java.util.function.Consumer;
 
-/** The queue for the write lock, first come first served. Implemented by the database; loop only. */
+/** The queue for the write lock, served in order of arrival. The database implements it. Confined to the loop. */
 public interface Writer {
 
     /**
-     * Queues a decision. It runs off the loop as holder of the lock; its change is applied under the same lock.
+     * Queues a decision. The decision runs off the loop while it holds the write lock, and its change is applied before
+     * the lock is released.
      *
      * @param done called once, on the loop, when the outcome is durable and, for a commit, published
      */
     void submit(Decision decision, Consumer<Decided> done);
 
     /**
-     * Any thread. Counts bytes that are about to be stored beside the documents.
+     * Charges bytes that are about to be stored outside the documents to the quota. Any thread may call this.
      *
      * @throws io.ibid.core.error.IbidException {@code store/quota-exceeded}
      */
     default void reserveSpace(long bytes) {}
 
     /**
-     * As {@link #submit}, for the rows of an attachment's content. These writes keep their order, but may overtake an
-     * open transaction.
+     * As {@link #submit}, for the rows of a blob. These writes keep their order, but may overtake an open transaction.
      */
     default void submitContent(Decision decision, Consumer<Decided> done) {
         submit(decision, done);

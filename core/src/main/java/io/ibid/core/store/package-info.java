@@ -1,24 +1,30 @@
 /**
- * Documents at rest, and the one way to change them.
+ * Stores documents, and provides the only way to change them.
  *
- * <p>Every change of state is first decided and then applied. {@link io.ibid.core.store.decision.Decision} reads the
- * head, the clock and the statement or the remote peer's unit and gives a {@link io.ibid.core.store.change.Change};
- * applying is a pure function of the change, the commit id and the state before, and gives one batch.
- * {@link io.ibid.core.store.Store#write} does the second half and hands out a {@link io.ibid.core.store.Commit} with
- * the snapshots before and after; nobody but the holder of the write lock sees it until
- * {@link io.ibid.core.store.Store#publish} is called, once it is durable.
+ * <p>Every change of state is first decided and then applied. A {@link io.ibid.core.store.decision.Decision} reads the
+ * head, the clock, and a statement or a remote peer's unit, and returns a {@link io.ibid.core.store.change.Change}.
+ * Applying is a pure function of the change, the commit id and the previous state, and yields one batch.
+ * {@link io.ibid.core.store.Store#write} applies a change, and returns a {@link io.ibid.core.store.Commit} with the
+ * snapshots before and after it. Only the holder of the write lock sees the commit until it is durable and
+ * {@link io.ibid.core.store.Store#publish} is called.
  *
- * <p>One key space holds everything (docs/internals/storage.md): documents, the change index in which each document
- * stands once, tombstone expiry, eviction stubs, resume tokens, acknowledgements, the commit chain and the metadata.
- * One batch is one truth: a token can never be newer than its data.
+ * <p>One key space holds everything (docs/internals/storage.md): the documents, the change index with one entry for
+ * each document, tombstone expiry, eviction stubs, resume tokens, acknowledgements, the commit chain and the metadata.
+ * A batch is atomic, so a resume token can never be newer than its data.
  *
- * <p>The subpackages: {@code decision} and {@code change} are the two halves of a write, {@code read} is what
- * statements see, {@code image} is the state behind one batch, table by table, {@code record} is how a document and its
- * key are written, {@code check} holds all of it against itself. Each uses only those further down: check, decision,
- * change, read, image, record.
+ * <p>Each subpackage uses only those below it in this list:
+ *
+ * <ul>
+ * <li>{@code check} verifies that the tables agree with each other, and rebuilds them.
+ * <li>{@code decision} decides a write.
+ * <li>{@code change} applies it.
+ * <li>{@code read} serves the reads of statements.
+ * <li>{@code image} reads the state after one batch, table by table.
+ * <li>{@code record} encodes a document and its key.
+ * </ul>
  *
  * <p>Used by {@code sync}, {@code live}, {@code attachment} and {@code database}; imports {@code index}, {@code query},
- * {@code crdt}, {@code storage}, {@code env}, {@code value}.
+ * {@code crdt}, {@code storage}, {@code env} and {@code value}.
  */
 @NullMarked
 package io.ibid.core.store;

@@ -11,13 +11,13 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applying a change gives: the batch to write or, of a change in parts, the rest, and what the store looks like
- * behind it. Immutable.
+ * The result of applying a change: the batch to write, and the store's state after it. For a change in parts, the batch
+ * holds only the remainder. Immutable.
  *
- * @param evictions how many entries the table of evicted documents has
+ * @param evictions the number of entries in the table of evicted documents
  * @param evicts whether documents were evicted
  * @param behindReleasedCopy the documents that lack changes of their retained copy, which was dropped
- * @param touched null: to be read back from the change index
+ * @param touched null if the touched documents must be read back from the change index
  */
 public record Applied(
         Batch batch,

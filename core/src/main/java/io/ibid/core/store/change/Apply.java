@@ -44,13 +44,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The second half of every change of state: a pure function of the change, the number of its commit and the state
- * before. It reaches neither the clock nor random numbers ({@code CoreArchitectureTest}), so every replica that applies
- * the same changes in the same order has the same state.
+ * Turns a decided change into a storage batch. This is a pure function of the change, its commit number and the
+ * previous state. It uses neither the clock nor random numbers ({@code CoreArchitectureTest}), so all replicas that
+ * apply the same changes in the same order have the same state.
  *
- * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on
- * exactly this state, as always on a peer, the result of the merge is known from deciding and is not worked out again.
- * A {@link PlainDocument} that is new here needs no merge at all.
+ * <p>Local and remote events go through the same CRDT merge. If the change was decided on exactly this state, as always
+ * on a peer, the decision has already computed the merge, and its result is reused. A {@link PlainDocument} that is new
+ * to this store needs no merge at all.
  *
  * <p>One instance per change; confined to the holder of the write lock.
  */
@@ -77,7 +77,7 @@ public final class Apply {
     private boolean evicts;
     private boolean hasWarned;
     private int staleCopies;
-    /** Whether a unit has touched more than is remembered. */
+    /** Whether a unit has touched more documents than {@link #touched} may hold. */
     private boolean isUnitForgotten;
 
     private Apply(Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
@@ -98,12 +98,12 @@ public final class Apply {
     }
 
     /**
-     * Applies a change. The dictionaries may have grown provisionally afterwards.
+     * Applies a change. This may add provisional entries to the dictionaries.
      *
-     * @param commit the number of the commit that it makes; of one that makes none, the newest there is
-     * @param author this node's, for the stubs that only this node has
+     * @param commit the number of the change's commit, or the newest commit if the change makes none
+     * @param author this node's author, for the stubs, which only this node has
      * @param opening the id of the opening that has decided the change, for the commit chain
-     * @param output takes what is too much for one batch; the batch of the outcome is then the rest of it
+     * @param output receives the writes that exceed one batch; the returned batch then holds the remainder
      */
     public static Applied apply(
             Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
@@ -170,7 +170,7 @@ public final class Apply {
         CommitChain.drop(batch, base.snapshot(), reap.chainFrom());
     }
 
-    /** Behind each document: what has gathered may be too much for one batch. */
+    /** Passes the batch to the output if it has grown too large. Called between documents. */
     private void flushIfFull() {
         output.flushIfFull(batch);
         if (output.hasOverflowed()) {
@@ -241,7 +241,7 @@ public final class Apply {
         if (record == null) {
             evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
         } else if (!sent.isAtMost(record.vv())) {
-            // A remote peer that has nothing but the copy sees no reason to send it back.
+            // A remote peer that has only the copy would otherwise see no reason to send it back.
             tables.noteEviction(collection, key.id());
             behindReleasedCopy.add(key);
             evicts = true;
@@ -280,7 +280,7 @@ public final class Apply {
                     "a local change of " + write.key() + " builds on another state than " + document.vv());
         }
         if (document.merge(delta, commit).changed()) {
-            // The event's own time, as when it was decided.
+            // Uses the event's own time, as the decision did.
             put(
                     collection,
                     write.key(),
@@ -312,7 +312,7 @@ public final class Apply {
     // ---- units
 
     /**
-     * A document with deltas of the unit merged into it: written once, behind the last one.
+     * A document into which deltas of the unit have been merged. It is written once, after its last delta.
      *
      * @param signed the last delta whose signature is to be stored
      */
@@ -371,15 +371,12 @@ public final class Apply {
         }
     }
 
-    /**
-     * Whether a document that is not here has left a retained copy or a purge record, with which a delta must be
-     * merged.
-     */
+    /** Whether an absent document has left a retained copy or a purge record, with which a delta must be merged. */
     private boolean hasPast(DocumentKey key) {
         return retained.toMerge(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
     }
 
-    /** Stores a document of which nothing is known here, without a merge. */
+    /** Stores a document that is entirely new to this store, without a merge. */
     private void insert(DocumentKey key, PlainDocument document, int sender, @Nullable SignedVersion signed) {
         tables.write(
                 tables.collection(key.collection()),
@@ -393,7 +390,7 @@ public final class Apply {
         touch(key, sender);
     }
 
-    /** The sender is behind on the document. */
+    /** Stores a repair, because the sender has an older version of the document. */
     private void addRepair(DocumentKey key) {
         StoreId sender = ((Change.Unit) change).unit().sender();
         batch.put(
@@ -410,7 +407,10 @@ public final class Apply {
         return record == null ? absent(key) : new Held(record, record.document(), false, 0, null);
     }
 
-    /** An evicted document comes back with the changes of its retained copy. */
+    /**
+     * Returns the starting point for an absent document. An evicted one comes back with the changes of its retained
+     * copy.
+     */
     private Held absent(DocumentKey key) {
         Document document = new Document();
         Record copy = retained.toMerge(key);
@@ -474,7 +474,10 @@ public final class Apply {
                 signedVersion(held.signed(), held.document().vv()));
     }
 
-    /** The changes of a retained copy count as written by the commit that merges them. */
+    /**
+     * Returns the commit of this store's last write of the document, or 0. The changes of a retained copy count as
+     * written by the commit that merges them.
+     */
     private long ownCommit(DocumentKey key, @Nullable Record before) {
         if (!((Change.Unit) change).unit().reception().tracksOwnCommits()) {
             return 0;
@@ -489,7 +492,7 @@ public final class Apply {
         return ((Change.Unit) change).unit().reception().keepsSignatures();
     }
 
-    /** What is stored of the delta's signature, with a document that has these events. */
+    /** Returns the signed version to store with a document whose version vector is {@code stored}, or null for none. */
     private @Nullable SignedVersion signedVersion(IncomingUnit.@Nullable Staged staged, VersionVector stored) {
         VersionSignature signature = staged == null ? null : staged.signature();
         if (staged == null || signature == null || !keepsSignatures()) {
@@ -506,8 +509,8 @@ public final class Apply {
     }
 
     /**
-     * The deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was purged
-     * here.
+     * Returns the deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was
+     * purged here. Otherwise returns null.
      */
     private @Nullable Delta purgedDeletion(IncomingUnit.Staged staged, Document here) {
         if (((Change.Unit) change).unit().reception().resurrects()) {

@@ -16,24 +16,27 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Change extends Proposal {
 
-    /** Nothing to do: no commit, no batch. */
+    /** The empty change, which makes no commit and writes no batch. */
     @SuppressWarnings("ClassInitializationDeadlock") // an interface is not initialised with its implementations
     Change NOTHING = new Beside(0, List.of(), NodeEffects.NONE);
 
-    /** The hybrid clock when it was decided; part of the commit chain, and what ages are measured against. */
+    /**
+     * Returns the time of the hybrid clock at which the change was decided. It enters the commit chain, and ages are
+     * measured against it.
+     */
     long hlc();
 
-    /** The same transaction of another time: what the design does not do. */
+    /** Returns the same transaction with another time. Only the simulator's {@code APPLYCLOCK} ablation uses this. */
     default Change at(long otherHlc) {
         return this instanceof Local local
                 ? new Local(otherHlc, local.documents(), local.sidePuts(), local.node())
                 : this;
     }
 
-    /** Values written in the same batch. */
+    /** Returns the values that are written in the same batch. */
     List<SidePut> sidePuts();
 
-    /** What it means for this node alone; not for the log of a server. */
+    /** Returns the effects on this node alone, which do not enter a server's replicated log. */
     NodeEffects node();
 
     /** Whether applying it makes a commit. */
@@ -51,10 +54,10 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * A transaction of this database.
+     * A local transaction.
      *
-     * @param documents each document once, always the same; of a transaction larger than memory read from disk, until
-     *     the next one begins
+     * @param documents yields each document once, and the same ones in every iteration. For a transaction larger than
+     *     memory they are read from disk, and stay valid until the next transaction begins
      */
     record Local(long hlc, Iterable<DocumentChange> documents, List<SidePut> sidePuts, NodeEffects node)
             implements Change {
@@ -64,17 +67,16 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes
-     * what the sender is behind on.
+     * A unit from another store, whose floors have all been checked. If no delta is accepted, it makes no commit and
+     * only stores the repairs for the sender.
      *
      * @param accepted the positions of the deltas to merge, in the order of {@link IncomingUnit#open}
      * @param repeated the deltas of documents that have more than one
-     * @param behind positions of deltas that bring nothing, of documents of which more is known here than the sender
-     *     has shown
-     * @param absent the accepted positions whose document was not here when it was decided; good only on the state
+     * @param behind the positions of deltas that add nothing, and whose document has changes here that the sender lacks
+     * @param absent the accepted positions whose document was absent at the decision; valid only in the state
      *     {@code version}
-     * @param version the state that was decided on
-     * @param late how many documents lacked something until now that what is shown depends on
+     * @param version the state on which the change was decided
+     * @param late the number of documents whose visible value depended on data that only this unit supplies
      */
     record Unit(
             long hlc,
@@ -94,7 +96,7 @@ public sealed interface Change extends Proposal {
         }
     }
 
-    /** Side puts alone. */
+    /** A change that consists only of side puts. */
     record Beside(long hlc, List<SidePut> sidePuts, NodeEffects node) implements Change {
         public Beside {
             sidePuts = List.copyOf(sidePuts);
@@ -118,13 +120,13 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * Discards what nobody needs any more. Makes no commit: no reader sees a difference.
+     * Purges data that is no longer needed. Makes no commit, because no reader sees a difference.
      *
-     * @param tombstones each with the stub that it leaves
-     * @param evictions documents whose eviction every remote peer was told of
+     * @param tombstones the tombstones to purge, each with the stub that it leaves
+     * @param evictions documents whose eviction has been reported to every remote peer
      * @param copies documents whose stub drops its copy
      * @param sidePuts the removals of expired purge records
-     * @param chainFrom the first commit whose part of the chain is kept
+     * @param chainFrom the first commit that the commit chain keeps
      */
     record Reap(
             long hlc,
@@ -143,7 +145,10 @@ public sealed interface Change extends Proposal {
         }
     }
 
-    /** A step at the indexes of this node alone; not for the log of a server. Makes no commit: no document changes. */
+    /**
+     * A step that changes this node's own indexes, and does not enter a server's replicated log. Makes no commit,
+     * because no document changes.
+     */
     record Indexing(long hlc, IndexStep step) implements Change {
 
         @Override
@@ -172,8 +177,8 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * The store continues as another one, and so under another actor: a peer knows a history under its id that it does
-     * not know itself. Of this node alone. Makes no commit.
+     * Gives the store a new store id, and so new actors, because a remote peer knows a history under the old id that
+     * this store lacks. Affects this node alone, and makes no commit.
      */
     record Renewal(long hlc, StoreId storeId) implements Change {
 
@@ -188,12 +193,14 @@ public sealed interface Change extends Proposal {
         }
     }
 
-    /** What a transaction does to one document. */
+    /** The effect of a transaction on one document. */
     sealed interface DocumentChange {
         DocumentKey key();
     }
 
-    /** One event on one document. Worked out when asked for: a peer applies what it has decided without it. */
+    /**
+     * One event on one document. Its delta is computed on demand, because a peer applies its own decisions without it.
+     */
     @FunctionalInterface
     interface Event {
         Delta delta();
@@ -202,9 +209,9 @@ public sealed interface Change extends Proposal {
     /**
      * Merges an event into the document.
      *
-     * @param evicted the document is discarded first, and the event is all there is of it
-     * @param stub the document's stub after the event; of this node alone
-     * @param edited what is known about the result already; null when the change comes from elsewhere
+     * @param evicted if not null, the stored document is discarded first, and the event alone makes the new one
+     * @param stub the document's stub after the event, which only this node keeps
+     * @param edited the result that the decision has already computed; null if another node decided the change
      */
     record Write(
             DocumentKey key,
@@ -223,7 +230,7 @@ public sealed interface Change extends Proposal {
      *
      * @param stub the stub that the document leaves
      * @param retained the copy to keep until a remote peer has its changes; null for none
-     * @param keep what to keep of the stored version, which is delivered; null for nothing
+     * @param keep how to record the stored version as a delivered eviction; null if it is not recorded
      */
     record Evict(
             DocumentKey key,
@@ -243,8 +250,8 @@ public sealed interface Change extends Proposal {
      * Drops these users' retained copies of a document.
      *
      * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release
-     *     counts as another eviction, since remote peers take this node to have what it sent
-     * @param keep what to keep of the copies, if they are delivered; null for nothing
+     *     counts as another eviction, since remote peers assume that this node still has the copies that it sent
+     * @param keep how to record delivered copies as a delivered eviction; null if they are not recorded
      */
     record Release(
             DocumentKey key,
@@ -253,9 +260,9 @@ public sealed interface Change extends Proposal {
             @Nullable Keep keep) implements DocumentChange {}
 
     /**
-     * Makes a {@link io.ibid.core.store.image.DeliveredEviction} of a version that leaves this node.
+     * Records a version that leaves this node as a {@link io.ibid.core.store.image.DeliveredEviction}.
      *
-     * @param commit a server whose resume token has reached it has the version
+     * @param commit a server has the version if its resume token has reached this commit
      */
     record Keep(long wallMs, long commit, boolean hasCopy) {}
 

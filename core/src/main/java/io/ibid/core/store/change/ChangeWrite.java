@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one change to the storage, atomically and in bounded memory.
  *
- * <p>A small change is one batch. A large one is a {@link BulkWrite}, which writes each byte once. Where the storage
- * has none, a change that exceeds the memory of a batch is written in {@link Parts}.
+ * <p>A small change is one batch. A large one is a {@link BulkWrite}, which writes each byte once. If the storage has
+ * no bulk writes, a change that exceeds the memory of a batch is written in {@link Parts}.
  *
  * <p>A bulk write may reject an operation. From that batch on, the operation's whole table goes into parts, which keeps
  * the order of the operations on each key. These parts are stored by the same bulk write, whose commit is then the
  * commit point.
  *
- * <p>One use; holder of the write lock.
+ * <p>Used once, by the holder of the write lock.
  */
 public final class ChangeWrite implements AutoCloseable {
 
@@ -30,7 +30,7 @@ public final class ChangeWrite implements AutoCloseable {
     private final Parts parts;
     private final BooleanSupplier isCancelled;
 
-    /** By the first byte of their keys. */
+    /** The tables whose operations go into parts, by the first byte of their keys. */
     private final BitSet tablesInParts = new BitSet(0);
 
     private @Nullable BulkWrite bulk;
@@ -132,7 +132,8 @@ public final class ChangeWrite implements AutoCloseable {
     }
 
     /**
-     * Completes the change: not yet durable when this returns, but certain. After a failure, another call continues.
+     * Completes the change. It is not yet durable when this returns, but recovery would repeat it. After a failure,
+     * another call resumes the work.
      */
     public void applyParts() {
         parts.finish();

@@ -31,7 +31,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds {@link DeliveredEvictions}, and takes their copies out again. Part of {@link Apply}; one instance per change.
+ * Adds {@link DeliveredEvictions}, and removes their copies for redelivery. Part of {@link Apply}; one instance per
+ * change.
  */
 final class DeliveredWriter {
     private final Image base;
@@ -40,7 +41,7 @@ final class DeliveredWriter {
     private final DeliveredEvictions before;
     private final DeliveredEvictions.Editor editor;
 
-    /** The contents that the change gives up, by document. No copy keeps them. */
+    /** The blobs that the change discards, by document. No copy keeps them. */
     private final SortedMap<DocumentKey, List<AttachmentId>> givenUp = new TreeMap<>();
 
     DeliveredWriter(Image base, Batch batch, long commit, Change change) {
@@ -56,7 +57,7 @@ final class DeliveredWriter {
         this.editor = before.edit(side -> side.writeTo(batch, commit));
     }
 
-    /** Remembers these delivered versions of a document, joined with what an earlier eviction has left. */
+    /** Records these delivered versions of a document, merged with the record of an earlier eviction. */
     void keep(DocumentKey key, List<Record> versions, Change.Keep keep) {
         DeliveredEviction earlier = before.get(key);
         VersionVector delivered = versions.stream()
@@ -90,7 +91,7 @@ final class DeliveredWriter {
         editor.putCopy(key, delta);
         List<AttachmentId> contents = new ArrayList<>();
         for (AttachmentId id : References.of(Record.of(key, document))) {
-            // The eviction drops the marks of unconfirmed tokens, so only confirmed ones may go on giving access.
+            // The eviction drops the marks of unconfirmed tokens, so only confirmed tokens may still grant access.
             boolean isConfirmed =
                     versions.stream().anyMatch(version -> References.of(version).contains(id))
                             ? !ReferenceTrust.isUnconfirmed(base, id, key)
@@ -102,7 +103,7 @@ final class DeliveredWriter {
         return describe(key, document.vv(), delta.length, contents);
     }
 
-    /** Keeps those of the contents that are here, and not given up. */
+    /** Describes a copy with those of its blobs that are complete here and have not been discarded. */
     private Copy describe(DocumentKey key, VersionVector version, long documentBytes, List<AttachmentId> contents) {
         List<AttachmentId> kept = new ArrayList<>();
         long contentBytes = 0;

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The events that one write of a document can cause. Each is built once and shared by the feeds that report it, so the
- * memory that a large document needs does not grow with their number. Holder of the write lock.
+ * memory that a large document needs does not grow with their number. Requires the write lock.
  */
 final class DocumentEvents {
 
     enum Kind {
-        /** The old value, for a backfill that has not reached it. */
+        /** The old value of a document that the backfill has not reached yet. */
         EXISTING,
         UPSERT,
         UPDATE,
@@ -45,8 +45,8 @@ final class DocumentEvents {
     }
 
     /**
-     * The kind of event for a feed that selects the document before the write, after it, or both; null if the feed sees
-     * no change.
+     * Returns the kind of event for a feed that selects the document before the write, after it, or both. Returns null
+     * if the feed sees no change.
      */
     @Nullable
     Kind kind(boolean wasSelected, boolean isSelected) {

@@ -8,12 +8,12 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What deciding has worked out about a document, to spare apply the same work: good only on exactly the state that was
- * decided on.
+ * A document as the decision has computed it, which spares {@link Apply} the same work. It is valid only in exactly the
+ * state on which the change was decided.
  *
- * @param image the state, with the actors' numbers that deciding has guessed
- * @param base the record before, null for none
- * @param encoded the record behind it
+ * @param image that state, with provisional numbers for new actors
+ * @param base the record before the edit; null for none
+ * @param encoded the record after the edit
  */
 public record Edited(DocumentKey key, Image image, @Nullable Record base, Encoded encoded) {
 
@@ -21,7 +21,7 @@ public record Edited(DocumentKey key, Image image, @Nullable Record base, Encode
         return image.version() == now.version();
     }
 
-    /** Whether the encoding uses only numbers of actors that the store knew then; the others were guesses. */
+    /** Whether the encoding uses only actor numbers that the store had already assigned, and no provisional ones. */
     boolean isEncodedFor(int knownActors) {
         return encoded.greatestActor() <= knownActors;
     }

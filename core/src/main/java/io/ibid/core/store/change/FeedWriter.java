@@ -44,7 +44,9 @@ final class FeedWriter {
     private final SortedMap<Integer, Outbox> outboxes;
     private SortedMap<Integer, FeedDefinition> definitions;
 
-    /** The feeds whose {@code requeryRequired} stands for the rest of this commit too. */
+    /**
+     * The feeds that have overflowed in this commit. Their {@code requeryRequired} also covers the rest of the commit.
+     */
     private final TreeSet<Integer> overflowed = new TreeSet<>();
 
     FeedWriter(Image base, Batch batch, long commit, long hlc) {
@@ -62,7 +64,7 @@ final class FeedWriter {
         }
     }
 
-    /** A document takes the place of another; null is nothing. */
+    /** Writes the events for a document's new record. {@code old} is null if the document was absent. */
     void write(int collection, DocumentKey key, @Nullable Record old, Record now) {
         if (definitions.isEmpty()) {
             return;
@@ -114,7 +116,7 @@ final class FeedWriter {
         sweep(feed, Math.ceilDiv(event.sizeBytes(), FeedEvent.OVERHEAD_BYTES));
     }
 
-    /** Removes up to so many delivered or dropped events, and returns how many. */
+    /** Removes up to {@code eventsMax} delivered or dropped events, and returns their number. */
     private long sweep(int feed, long eventsMax) {
         Outbox outbox = outbox(feed);
         long events = Math.min(eventsMax, outbox.garbageEvents());
@@ -176,9 +178,9 @@ final class FeedWriter {
     }
 
     /**
-     * Writes the positions and the stamp, and returns the feeds behind the change.
+     * Writes the positions and the stamp, and returns the feeds as they are after the change.
      *
-     * @param storeIdNow differs from the earlier one if the change renews the store
+     * @param storeIdNow differs from the earlier id if the change renews the store
      */
     @SuppressWarnings("ReferenceEquality") // an outbox that has not changed is the same object
     FeedSet finish(StoreId storeIdNow) {

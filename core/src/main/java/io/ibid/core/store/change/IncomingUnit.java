@@ -12,47 +12,52 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit as a session has staged it, up to its CUT: deltas that are applied all together or not at all. Read by the
- * holder of the write lock, while the session leaves it alone; it is scanned more than once and never held in memory as
- * a whole.
+ * A unit that a session has staged up to its CUT: deltas that are applied all together or not at all. The holder of the
+ * write lock reads it, and the session does not change it meanwhile. It is scanned more than once, and never held in
+ * memory as a whole.
  */
 public interface IncomingUnit {
 
-    /** The store that sent it. */
+    /** Returns the store that sent the unit. */
     StoreId sender();
 
-    /** A new scan the deltas: always the same ones, in the order of their arrival. One document may have several. */
+    /**
+     * Opens a new scan. Every scan yields the same deltas in the order of their arrival. One document may have several.
+     */
     Deltas open();
 
-    /** The size of the deltas as they are staged; 0 if it is unknown. */
+    /** Returns the staged size of the deltas, or 0 if it is unknown. */
     default long stagedBytes() {
         return 0;
     }
 
-    /** What this store wants to have. */
+    /** Returns the rules by which this store accepts documents from the sender. */
     default Reception reception() {
         return Reception.ALL;
     }
 
     /**
-     * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT: its delta must
-     * then build on what is really here, not on deltas staged before.
+     * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT. Its delta must
+     * then build on the stored state, and not on deltas that were staged earlier.
      */
     default boolean isForgottenUnseen(DocumentKey key) {
         return false;
     }
 
-    /** Written in the batch of the unit: its resume token. Not written when the unit changes no document. */
+    /**
+     * Returns the unit's resume token, which is written in the same batch. It is not written if the unit changes no
+     * document.
+     */
     List<SidePut> sidePuts();
 
-    /** One scan. */
+    /** One scan of the unit's deltas. */
     interface Deltas extends AutoCloseable {
 
-        /** The next delta, or null after the last one. */
+        /** Returns the next delta, or null after the last one. */
         @Nullable
         Staged next();
 
-        /** One that this scan has given already; positions count from 0. */
+        /** Returns a delta that this scan has already yielded. Positions count from 0. */
         Staged again(int position);
 
         @Override
@@ -66,7 +71,7 @@ public interface IncomingUnit {
 
         private @Nullable VersionSignature signature;
 
-        /** Of a plain document, null until it is needed. */
+        /** For a plain document, this is null until it is needed. */
         private @Nullable Delta delta;
 
         public Staged(DocumentKey key, Delta delta) {
@@ -86,7 +91,7 @@ public interface IncomingUnit {
             return this;
         }
 
-        /** A server's signature on the sender's version; not verified. */
+        /** Returns a server's signature on the sender's version, which has not been verified; null for none. */
         public @Nullable VersionSignature signature() {
             return signature;
         }
@@ -100,12 +105,15 @@ public interface IncomingUnit {
             return key;
         }
 
-        /** The delta in the form that needs no merge where the document is new; null if it was not staged so. */
+        /**
+         * Returns the delta in the form that needs no merge if the document is new, or null if it was not staged in
+         * that form.
+         */
         public @Nullable PlainDocument plain() {
             return plain;
         }
 
-        /** Costs a decoding of a plain document, which {@link #vv} and {@link #floor} do not. */
+        /** Returns the delta. Unlike {@link #vv} and {@link #floor}, this decodes a plain document. */
         public Delta delta() {
             if (delta == null) {
                 delta = Objects.requireNonNull(plain).toDelta();

@@ -4,7 +4,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.List;
 
-/** A unit was not applied, because these documents lack what its deltas build on. Immutable. */
+/** The rejection of a unit, because these documents lack the writes on which its deltas build. Immutable. */
 public record Need(List<Document> documents) implements Proposal {
 
     public Need {
@@ -12,9 +12,9 @@ public record Need(List<Document> documents) implements Proposal {
     }
 
     /**
-     * One document to be sent again.
+     * One document that must be sent again.
      *
-     * @param vector what this store has of it; empty: nothing, send it whole
+     * @param vector the version that this store has; if it is empty, the sender must send the whole document
      */
     public record Document(DocumentKey key, VersionVector vector) {}
 }

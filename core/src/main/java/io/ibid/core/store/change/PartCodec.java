@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of one part of a change, or of an entry of a replicated log: its writes, one behind the other
- * (docs/internals/storage.md). Stateless.
+ * Encodes a sequence of writes: one part of a change, or an entry of a replicated log (docs/internals/storage.md).
+ * Stateless.
  */
 public final class PartCodec {
 
@@ -26,7 +26,7 @@ public final class PartCodec {
         return out.toByteArray();
     }
 
-    /** Encodes operations behind those that the writer holds. */
+    /** Appends the encoded operations to the writer. */
     public static void append(List<Batch.Operation> operations, ByteWriter out) {
         for (Batch.Operation operation : operations) {
             switch (operation) {
@@ -37,7 +37,7 @@ public final class PartCodec {
         }
     }
 
-    /** @throws MalformedException when {@link #write} did not write them */
+    /** @throws MalformedException if the bytes are not an output of {@link #write} */
     public static List<Batch.Operation> read(byte[] part) {
         List<Batch.Operation> operations = new ArrayList<>();
         ByteReader in = new ByteReader(part);

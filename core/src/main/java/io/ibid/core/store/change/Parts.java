@@ -17,15 +17,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redo log in the store itself, by which a change that exceeds one batch is still one commit.
+ * A redo log inside the store, which makes a change that exceeds one batch atomic.
  *
- * <p>The writes are first staged in the table of parts, which no reader looks at. One fsynced entry of the metadata is
- * the commit point. Batches of bounded size then apply a few parts each and remove exactly these; the last batch
- * removes the entry as well. Readers keep the earlier snapshot until that batch is durable. Opening a store that has
- * the entry applies the remaining parts, and opening one without it removes them. A part is a list of finished writes,
- * so recovery decides nothing anew.
+ * <p>The writes are first staged in the table of parts, which no reader uses. One fsynced metadata entry is the commit
+ * point. Batches of bounded size then apply a few parts each and remove exactly these; the last batch removes the entry
+ * as well. Readers keep the earlier snapshot until that batch is durable. Opening a store that has the entry applies
+ * the remaining parts, and opening one without it removes them. A part is a list of finished writes, so recovery makes
+ * no decisions.
  *
- * <p>One use; holder of the write lock.
+ * <p>Used once, by the holder of the write lock.
  */
 public final class Parts {
 
@@ -57,7 +57,8 @@ public final class Parts {
     }
 
     /**
-     * Turns the batch into parts, and drops each operation once it is in one, so that the batch is not in memory twice.
+     * Turns the batch into parts. Each operation is dropped once it is encoded, so that the batch is not in memory
+     * twice.
      */
     void stage(Batch batch, Consumer<Batch> write) {
         ArrayDeque<Batch.Operation> operations = new ArrayDeque<>(batch.take());
@@ -75,12 +76,15 @@ public final class Parts {
         }
     }
 
-    /** Adds the entry by which the change happens. {@link #finish} follows once the batch is written. */
+    /** Adds the entry that commits the change. {@link #finish} follows once the batch is written. */
     void putCommitPoint(Batch batch) {
         batch.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
     }
 
-    /** Applies the parts: not yet durable when this returns, but certain. After a failure, another call continues. */
+    /**
+     * Applies the parts. The result is not yet durable when this returns, but recovery would repeat it. After a
+     * failure, another call resumes the work.
+     */
     void finish() {
         storage.sync();
         try {
@@ -95,9 +99,7 @@ public final class Parts {
         }
     }
 
-    /**
-     * Removes the parts of a change that has failed. If the storage refuses that too, {@link #recover} removes them.
-     */
+    /** Removes the parts of a failed change. If the storage fails at that too, {@link #recover} removes them later. */
     void discard(Throwable cause) {
         if (!isEmpty()) {
             try {
@@ -109,9 +111,9 @@ public final class Parts {
     }
 
     /**
-     * Brings a storage that was just opened to where no change is in flight.
+     * Completes or discards the change that was in flight when the storage was last used.
      *
-     * @throws IbidException {@code store/corrupt} when parts of a change that has happened are missing or damaged
+     * @throws IbidException {@code store/corrupt} when parts of a committed change are missing or damaged
      */
     public static void recover(Storage storage) {
         boolean isUnderWay;
@@ -140,7 +142,9 @@ public final class Parts {
         return snapshot.scan(prefix, Keys.after(prefix), false);
     }
 
-    /** Writes the parts that are left to their tables. They were put before the snapshot, and nobody else writes. */
+    /**
+     * Applies the remaining parts to their tables. One snapshot shows them all, because no other writer runs meanwhile.
+     */
     private static void goOn(Storage storage, Predicate<Batch> isFull) {
         try (Snapshot snapshot = storage.snapshot();
                 Cursor cursor = scan(snapshot)) {

@@ -1,4 +1,4 @@
 package io.ibid.core.store.change;
 
-/** What a {@code Decision} comes to. */
+/** The result of a {@code Decision}. */
 public sealed interface Proposal permits Change, Need {}

@@ -8,12 +8,13 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.Value;
 
 /**
- * What a store takes from others: documents that it holds already, and those that one of its own subscriptions selects.
- * Asked by the holder of the write lock, about documents that it does not hold unless said otherwise.
+ * The rules by which a store accepts documents from a remote peer. It accepts documents that it already holds, and
+ * those that one of its own subscriptions selects. The holder of the write lock calls these methods, and only for
+ * documents that the store does not hold, unless a method states otherwise.
  */
 public interface Reception {
 
-    /** Takes everything. */
+    /** Accepts everything. */
     Reception ALL = new Reception() {
         @Override
         public Interest interest(String collection) {
@@ -31,7 +32,7 @@ public interface Reception {
         }
     };
 
-    /** Whether the sender may change the document. Asked about all of them. */
+    /** Whether the sender may change the document. Called for every document, held or not. */
     default boolean admits(DocumentKey key) {
         return true;
     }
@@ -46,7 +47,7 @@ public interface Reception {
         return false;
     }
 
-    /** Orders signatures by their authority: the newest has the highest rank, and one that is not trusted has 0. */
+    /** Ranks a signature by its authority. The newest authority has the highest rank, and an untrusted one has 0. */
     default int rankOf(VersionSignature signature) {
         return 0;
     }
@@ -65,7 +66,7 @@ public interface Reception {
     }
 
     /**
-     * Whether the sender may learn which version of the document is here. Only asked where it may not change the
+     * Whether the sender may learn which version of the document is here. Called only if the sender may not change the
      * document.
      */
     default boolean mayReveal(DocumentKey key) {
@@ -77,7 +78,9 @@ public interface Reception {
         return false;
     }
 
-    /** Whether a stale copy of a deleted document is taken once its tombstone is purged ({@code stale_peer_policy}). */
+    /**
+     * Whether a stale copy of a deleted document is accepted once its tombstone is purged ({@code stale_peer_policy}).
+     */
     default boolean resurrects() {
         return false;
     }
@@ -87,19 +90,19 @@ public interface Reception {
         return true;
     }
 
-    /** Which documents of the collection the subscriptions select. */
+    /** Returns how much of the collection the subscriptions select. */
     Interest interest(String collection);
 
-    /** Whether a subscription selects this document. Only asked where the interest is {@link Interest#SOME}. */
+    /** Whether a subscription selects this document. Called only if the interest is {@link Interest#SOME}. */
     boolean selects(String collection, Row row);
 
     /**
-     * Whether the last values of a deleted document decide that a subscription would have selected it. Only asked where
+     * Whether the last values of a deleted document prove that a subscription would have selected it. Called only if
      * the interest is {@link Interest#SOME}.
      */
     boolean selectsDeleted(DocumentKey key, Value.Struct last);
 
-    /** Whether all of the collection was complete here before, so that nothing of it should be missing. */
+    /** Whether the whole collection has been complete here before, so that none of its documents should be missing. */
     default boolean isSettled(String collection) {
         return false;
     }

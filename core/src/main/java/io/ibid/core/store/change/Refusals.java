@@ -8,17 +8,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What was not taken of what others have sent: how many changes for which reason, and one document as an example where
- * that is a sign of something wrong. Filled by the holder of the write lock, read on the loop afterwards.
+ * The received changes that were rejected: their number for each reason, and an example document if the reason
+ * indicates a problem. The holder of the write lock fills it, and the loop reads it afterwards.
  */
 public final class Refusals {
 
-    /** Why a change is not taken. */
+    /** Why a change is rejected. */
     public enum Reason {
         CLOCK("its timestamp is too far ahead of the local clock"),
         PERMISSION("the remote peer may not write it"),
         BOUNDS("the merged document would have too many writers or separate writes"),
-        /** Nothing is wrong with that: who cancels a subscription still gets what is in flight. */
+        /** This is no fault: changes that were in flight still arrive after a subscription is cancelled. */
         SUBSCRIPTION("no subscription selects it");
 
         private final String text;
@@ -27,24 +27,24 @@ public final class Refusals {
             this.text = text;
         }
 
-        /** As the second half of a sentence about a document. */
+        /** Returns the reason as the second half of a sentence about a document. */
         public String text() {
             return text;
         }
     }
 
-    /** The retry time of a document that no clock will make acceptable. */
+    /** The retry time of a document that will not become acceptable as time passes. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The most that a listed document takes in a message or on disk, besides its name. */
+    /** The most bytes that a listed document takes in a message or on disk, besides its name. */
     private static final int BYTES_PER_DOCUMENT = 20;
 
     private static final int BYTES_PER_CHAR = 3;
 
     /**
-     * A document of which this store lacks something because it has refused a change.
+     * A document of which this store lacks a change, because it has rejected that change.
      *
-     * @param heldHlc where the reason is the clock: the greatest time in the version here
+     * @param heldHlc the greatest time in the stored version, if the reason is the clock
      * @param retryAtMs the wall time from which the sender's version may be acceptable
      */
     public record Refused(Reason reason, long heldHlc, long retryAtMs) {}
@@ -56,14 +56,14 @@ public final class Refusals {
     private final TreeMap<Reason, DocumentKey> examples = new TreeMap<>();
     private final TreeMap<String, Long> gaps = new TreeMap<>();
 
-    /** What a document counts against {@link SyncThreshold#SET_ASIDE_BYTES}. */
+    /** Returns the bytes that a document counts against {@link SyncThreshold#SET_ASIDE_BYTES}. */
     public static long listedBytes(DocumentKey key) {
         return BYTES_PER_DOCUMENT
                 + (long) BYTES_PER_CHAR * key.collection().length()
                 + key.id().bytes().length;
     }
 
-    /** A change was refused that this store lacks. The sender is told. */
+    /** Records the rejection of a change that this store lacks, which will be reported to the sender. */
     public void add(Reason reason, DocumentKey key) {
         add(key, new Refused(reason, 0, NEVER));
     }
@@ -73,7 +73,10 @@ public final class Refusals {
         list(key, refused);
     }
 
-    /** Tells the sender that this store lacks a version which it would refuse, without counting a refused change. */
+    /**
+     * Lists a version that this store lacks and would reject, for the report to the sender. Does not count a rejected
+     * change.
+     */
     public void list(DocumentKey key, Refused refused) {
         if (documents.containsKey(key)) {
             documents.put(key, refused);
@@ -86,43 +89,43 @@ public final class Refusals {
     }
 
     /**
-     * A change of the document has passed. If another one was refused in the same unit, only a retry tells which of
-     * them is newer.
+     * Records that a change of the document was accepted. If another one was rejected in the same unit, only a retry
+     * shows which of them is newer.
      */
     public void passed(DocumentKey key) {
         documents.computeIfPresent(key, (same, refused) -> new Refused(refused.reason(), refused.heldHlc(), 0));
     }
 
-    /** Whether the sender must be told of something. */
+    /** Whether a report must be sent to the sender. */
     public boolean needsReport() {
         return isTruncated || !documents.isEmpty();
     }
 
-    /** The refused documents of one unit, as many as a report takes. */
+    /** Returns the rejected documents of one unit, as many as fit into a report. */
     public SortedMap<DocumentKey, Refused> documents() {
         return Collections.unmodifiableSortedMap(documents);
     }
 
-    /** Whether there are more than {@link #documents} names. */
+    /** Whether more documents were rejected than {@link #documents} lists. */
     public boolean isTruncated() {
         return isTruncated;
     }
 
-    /** Counts a refused change without telling the sender. */
+    /** Counts a rejected change without reporting it to the sender. */
     public void count(Reason reason, DocumentKey key) {
         add(reason, 1);
         examples.putIfAbsent(reason, key);
         addGaps(key.collection(), 1);
     }
 
-    /** So many more. */
+    /** Adds to the count of one reason. */
     public void add(Reason reason, long changes) {
         if (changes > 0) {
             counts.merge(reason, changes, Long::sum);
         }
     }
 
-    /** Adds the counts and examples of others. */
+    /** Adds the counts and examples of another instance. */
     public void add(Refusals others) {
         others.counts.forEach(this::add);
         others.examples.forEach(examples::putIfAbsent);
@@ -130,7 +133,7 @@ public final class Refusals {
     }
 
     private void addGaps(String collection, long changes) {
-        // Who is refused chooses the names.
+        // The rejected peer chooses the collection names, so their number needs a bound.
         if (!StoreThreshold.REFUSAL_COLLECTIONS.isReachedBy(gaps.size()) || gaps.containsKey(collection)) {
             gaps.merge(collection, changes, Long::sum);
         }
@@ -144,12 +147,12 @@ public final class Refusals {
         return counts.getOrDefault(reason, 0L);
     }
 
-    /** How many there were of each collection, without those that nobody asked for. */
+    /** Returns the number of rejected changes in each collection, without those that no subscription selects. */
     public SortedMap<String, Long> gaps() {
         return Collections.unmodifiableSortedMap(gaps);
     }
 
-    /** The first document that was refused for each reason that has one. */
+    /** Returns the first rejected document for each reason that has an example. */
     public SortedMap<Reason, DocumentKey> examples() {
         return Collections.unmodifiableSortedMap(examples);
     }

@@ -5,16 +5,16 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * Which deltas of a unit belong to one document, by their positions: chains, at four bytes a delta. When everything
- * changes during a long download, everything comes twice; so such documents are put together one after the other, not
- * held side by side. Filled while the unit is decided on.
+ * Links the deltas of a unit that belong to the same document into chains of positions, at four bytes a delta. If every
+ * document changes during a long backfill, every document arrives twice. The chains allow merging such documents one
+ * after the other, without holding them all in memory. Filled while the unit is decided.
  */
 public final class Repetitions {
     private final BitSet followed = new BitSet();
     private final BitSet following = new BitSet();
     private int[] next = new int[0];
 
-    /** The next delta of the same document. */
+    /** Records that {@code later} is the next delta of the same document. */
     public void link(int earlier, int later) {
         if (earlier >= next.length) {
             next = Arrays.copyOf(next, later + later / 2);
@@ -29,7 +29,7 @@ public final class Repetitions {
         return followed.get(position) || following.get(position);
     }
 
-    /** The positions of each document with several deltas, ascending. */
+    /** Returns the ascending positions for each document that has several deltas. */
     public Iterable<int[]> chains() {
         return () -> followed.stream()
                 .filter(position -> !following.get(position))

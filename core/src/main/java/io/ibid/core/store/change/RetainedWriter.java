@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the table of {@link RetainedDocuments}, for each document at most one release and then one new copy. Part of
- * {@link Apply}; one instance per change.
+ * Writes the table of {@link RetainedDocuments}: for each document at most one release, and then at most one new copy.
+ * Part of {@link Apply}; one instance per change.
  */
 final class RetainedWriter {
     private final Image base;
@@ -47,7 +47,7 @@ final class RetainedWriter {
         return before.toMerge(key);
     }
 
-    /** The document's copies, without those that were released. */
+    /** Returns the document's copies, without those that were released. */
     List<Copy> copies(DocumentKey key) {
         List<Copy> left = remaining.get(key);
         return left == null ? before.copies(key) : left;
@@ -57,7 +57,7 @@ final class RetainedWriter {
         return remaining.containsKey(key);
     }
 
-    /** Retains a copy for the present user in place of the one before, which it must include. */
+    /** Retains a copy for the present user. It replaces that user's previous copy, whose changes it must include. */
     void retain(DocumentKey key, Encoded copy) {
         int collection = number(key);
         int user = before.presentUser();
@@ -99,8 +99,8 @@ final class RetainedWriter {
     }
 
     /**
-     * Updates the order, sizes and references for the loss of these users' copies and for a new one. Returns the copies
-     * after that.
+     * Updates the order, sizes and references when these users' copies are removed and a new one is added. Returns the
+     * resulting copies.
      */
     private List<Copy> replace(DocumentKey key, List<Integer> users, @Nullable Copy added) {
         int collection = number(key);

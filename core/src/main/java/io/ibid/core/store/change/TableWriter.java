@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the tables that belong to a document in step with it: the record, its one entry in the change index, the expiry
- * of its tombstone, what its eviction left, the counts. Part of {@link Apply}; one instance per change.
+ * Keeps the tables that belong to a document consistent with it: the record, its one entry in the change index, the
+ * expiry of its tombstone, its eviction entry, and the counts. Part of {@link Apply}; one instance per change.
  */
 final class TableWriter {
 
@@ -100,17 +100,17 @@ final class TableWriter {
         return newReferences;
     }
 
-    /** The collection's number, a new one if need be. */
+    /** Returns the collection's number, and assigns one if it has none. */
     int collection(String name) {
         return base.names().collections.number(name);
     }
 
     /**
-     * Puts a record in place of the one before.
+     * Replaces a document's record.
      *
      * @param stub the document's stub after a local write; null for a change from a remote peer
      * @param vv the document's version vector
-     * @param entry for the change index
+     * @param entry the value for the change index
      */
     void write(
             int collection,
@@ -168,8 +168,8 @@ final class TableWriter {
     }
 
     /**
-     * Once a document is written again, the change index says so instead; its stub stays until all that was forgotten
-     * is back.
+     * Updates the eviction entry of a document that is written again. The write replaces the eviction in the change
+     * index, but the stub stays until all evicted events have come back.
      */
     private void settleEviction(
             int collection, DocumentId id, @Nullable Record record, @Nullable Stub local, Supplier<VersionVector> vv) {
@@ -185,9 +185,9 @@ final class TableWriter {
     }
 
     /**
-     * Forgets a document.
+     * Evicts a document.
      *
-     * @param record null if it is not stored: it was written in the same change, or evicted before
+     * @param record null if the document is not stored, because it was written in the same change or evicted earlier
      */
     void evict(int collection, DocumentKey key, @Nullable Record record, Stub stub) {
         DocumentId id = key.id();
@@ -202,7 +202,7 @@ final class TableWriter {
         put(collection, id, before, new Eviction(commit, stub));
     }
 
-    /** Lists a document that is stored as evicted at this commit, so that the next RESUME names it. */
+    /** Lists a stored document as evicted at this commit, so that the next RESUME names it. */
     void noteEviction(int collection, DocumentId id) {
         Eviction before = base.eviction(collection, id);
         put(collection, id, before, new Eviction(commit, Eviction.stubOf(before)));
@@ -220,7 +220,7 @@ final class TableWriter {
         count(collection, record.flags(), 0);
     }
 
-    /** Forgets a tombstone. */
+    /** Purges a tombstone. */
     void reap(int collection, Record record, Stub stub) {
         DocumentId id = record.id();
         batch.remove(Keys.document(collection, id));
@@ -230,7 +230,7 @@ final class TableWriter {
         put(collection, id, base.eviction(collection, id), new Eviction(0, stub));
     }
 
-    /** Every sender was told of an eviction. */
+    /** Removes an eviction from the change index, once it has been reported to every sender. */
     void forgetEviction(int collection, DocumentKey key) {
         DocumentId id = key.id();
         Eviction before = base.eviction(collection, id);
@@ -254,9 +254,7 @@ final class TableWriter {
         }
     }
 
-    /**
-     * Replaces an entry of the table of evictions. Both arguments are as in the epoch in which the change was decided.
-     */
+    /** Replaces an entry of the table of evictions. Both entries refer to the epoch in which the change was decided. */
     private void put(int collection, DocumentId id, @Nullable Eviction before, Eviction after) {
         byte[] key = Keys.evicted(collection, id);
         boolean exists = before != null && !inThisEpoch(before).isVoid();
@@ -276,7 +274,7 @@ final class TableWriter {
                 : eviction;
     }
 
-    /** A new author has issued no events that could have been forgotten, so most stubs go. */
+    /** Begins a new epoch. Its author has issued no events that could have been evicted, so most stubs are dropped. */
     private void startEpoch() {
         identity = identity.withEpoch(node.epoch());
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());
@@ -289,7 +287,7 @@ final class TableWriter {
         batch.put(Keys.meta(Keys.INHERITED), Metadata.number(base.head().commit()));
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());
         evictions -= Stubs.clear(base.snapshot(), batch);
-        // Until now remote peers have left out what they knew from the history that is lost.
+        // The resume tokens go, because remote peers have omitted the changes that they knew from the lost history.
         try (Cursor tokens = base.snapshot().scan(new byte[] {Keys.TOKENS}, new byte[] {Keys.TOKENS + 1}, false)) {
             while (tokens.next()) {
                 batch.remove(tokens.key());
@@ -309,7 +307,7 @@ final class TableWriter {
         }
     }
 
-    /** Writes what is known only behind the last document. */
+    /** Writes the values that are known only after the last document. */
     void finish() {
         countChanges.forEach((collection, changes) -> {
             Metadata.Count before = collection > base.collections()

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One document that a commit changed.
  *
- * @param evicted true: it was forgotten on this device; false: it was written or deleted
- * @param origin the store whose unit brought it, as the change index has it; null: changed here
+ * @param evicted true if the document was evicted on this device, false if it was written or deleted
+ * @param origin the store whose unit brought the change, as in the change index; null for a local change
  */
 public record Touch(
         DocumentKey key, boolean evicted, @Nullable StoreId origin) {
 
-    /** Of a change that was made here. */
+    /** Creates the touch of a local change. */
     public Touch(DocumentKey key, boolean evicted) {
         this(key, evicted, null);
     }

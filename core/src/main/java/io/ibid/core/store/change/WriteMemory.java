@@ -3,10 +3,7 @@ package io.ibid.core.store.change;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.threshold.StoreThreshold;
 
-/**
- * The memory of one thing that grows while it is written: a transaction, or the batch of a commit. Holder of the write
- * lock.
- */
+/** The memory reservation of a growing write: a transaction, or the batch of a commit. Guarded by the write lock. */
 public final class WriteMemory {
 
     private final MemoryAccount account;
@@ -22,7 +19,10 @@ public final class WriteMemory {
         return bytesMax;
     }
 
-    /** Whether this much may be kept in all. It then stays reserved until {@link #release}. */
+    /**
+     * Tries to grow the reservation to this total, and returns whether that succeeded. The memory stays reserved until
+     * {@link #release}.
+     */
     public boolean holds(long bytes) {
         if (bytes > bytesMax) {
             return false;

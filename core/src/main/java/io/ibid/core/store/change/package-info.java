@@ -1,11 +1,12 @@
 /**
- * Decided changes, and applying them.
+ * Decided changes, and the code that applies them.
  *
- * <p>A {@link io.ibid.core.store.change.Change} says all that a commit does. {@link io.ibid.core.store.change.Apply}
- * makes the batch of it: a pure function, so every replica that applies the same unit has the same bytes. A batch that
- * would be too large is written in {@link io.ibid.core.store.change.Parts} that count only when all of them are there.
+ * <p>A {@link io.ibid.core.store.change.Change} describes all effects of a commit.
+ * {@link io.ibid.core.store.change.Apply} turns it into a batch. That is a pure function, so every replica that applies
+ * the same unit has the same bytes. A batch that would be too large is written in
+ * {@link io.ibid.core.store.change.Parts}, which take effect only once all of them are stored.
  *
- * <p>Called by {@link io.ibid.core.store.Store}; {@code decision} makes the changes.
+ * <p>{@link io.ibid.core.store.Store} calls this package, and {@code decision} makes the changes.
  */
 @NullMarked
 package io.ibid.core.store.change;

@@ -4,7 +4,10 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.DiskThreshold;
 
-/** Writes any number of operations in batches of bounded size, for a salvage, which needs no atomicity. One thread. */
+/**
+ * Writes any number of operations in batches of bounded size, for a salvage, which needs no atomicity. Confined to one
+ * thread.
+ */
 public final class BatchedWrites {
     private final Storage storage;
     private Batch batch = new Batch();
@@ -13,7 +16,7 @@ public final class BatchedWrites {
         this.storage = storage;
     }
 
-    /** The batch that takes the next few operations. */
+    /** Returns the batch for the next few operations. */
     public Batch batch() {
         if (DiskThreshold.SALVAGE_BATCH_BYTES.isReachedBy(batch.weight())) {
             flush();
@@ -21,7 +24,7 @@ public final class BatchedWrites {
         return batch;
     }
 
-    /** Makes everything so far visible and durable. */
+    /** Makes all earlier operations visible and durable. */
     public void flush() {
         if (!batch.isEmpty()) {
             storage.write(batch);

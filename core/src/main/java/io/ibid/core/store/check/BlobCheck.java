@@ -12,8 +12,8 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 
 /**
- * Checks the table of attachments as far as it stands by itself; the contents are checked where their bytes are. One
- * use.
+ * Checks the rows of the attachment table. The blobs' bytes are verified elsewhere, by the code that stores them. Used
+ * once.
  */
 final class BlobCheck {
     private static final String TABLE = "attachments";
@@ -64,7 +64,7 @@ final class BlobCheck {
                 "the document " + document + " has no token for the attachment " + id);
     }
 
-    /** Every token of a document is noted. */
+    /** Checks that the attachment table lists every token of a document. */
     void document(byte[] key, int collection, Record record) {
         for (AttachmentId id : References.of(record)) {
             check.expect(

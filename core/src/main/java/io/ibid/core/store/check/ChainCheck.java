@@ -5,7 +5,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Keys;
 import java.nio.ByteBuffer;
 
-/** Checks the commit chain: whole blocks without gaps between them, then single commits up to the head. One use. */
+/** Checks the commit chain: whole blocks without gaps between them, then single commits up to the head. Used once. */
 final class ChainCheck {
 
     private static final String TABLE = "chain";

@@ -23,18 +23,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans every table of a store and names what does not fit: entries that cannot be read, and tables that do not agree
- * with each other. Reads each entry about twice and keeps nothing in memory but what it found.
+ * Scans every table of a store, and reports entries that cannot be decoded and tables that disagree with each other. It
+ * reads each entry about twice, and keeps only its findings in memory.
  *
- * <p>It cannot know what a value should be: bytes that changed and still make sense are for the storage's own checksums
- * to find.
+ * <p>The check cannot know what a value should be. Altered bytes that still decode are left to the storage's own
+ * checksums.
  */
 public final class Check {
 
     private final Snapshot snapshot;
     private final List<Finding> findings = new ArrayList<>();
 
-    /** Takes the problems in place of {@link #findings}, and without a bound. */
+    /** If set, receives the problems in place of {@link #findings}, and without a bound. */
     private @Nullable BiConsumer<byte[], String> repair;
 
     Check(Snapshot snapshot) {
@@ -44,9 +44,9 @@ public final class Check {
     /**
      * Checks a store.
      *
-     * @return what is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is
-     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to
-     *     say about itself
+     * @return the problems, at most {@link DiskThreshold#CHECK_FINDINGS}; empty if the store is sound
+     * @throws IbidException {@code store/format} if the store is not of this version, or any failure of the storage
+     *     itself
      */
     public static List<Finding> run(Snapshot snapshot) {
         Check check = new Check(snapshot);
@@ -57,11 +57,11 @@ public final class Check {
     }
 
     /**
-     * Reads the small tables that opening a database reads, and returns why one of their entries cannot be decoded;
-     * null if all can.
+     * Reads the small tables that opening a database reads. Returns why one of their entries cannot be decoded, or null
+     * if all can.
      *
-     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to
-     *     say about itself
+     * @throws IbidException {@code store/format} if the store is not of this version, or any failure of the storage
+     *     itself
      */
     public static @Nullable String problemOfOpening(Storage storage) {
         try (Snapshot snapshot = storage.snapshot()) {
@@ -85,7 +85,7 @@ public final class Check {
         check.all();
     }
 
-    /** Returns the findings so far, and forgets them. */
+    /** Returns the findings so far, and clears them. */
     List<Finding> takeFindings() {
         List<Finding> taken = List.copyOf(findings);
         findings.clear();
@@ -113,7 +113,7 @@ public final class Check {
         try {
             image = imageOf(snapshot);
         } catch (IbidException e) {
-            // Without them no other entry can be understood.
+            // No other entry can be decoded without the metadata.
             add("metadata", "M", String.valueOf(e.getMessage()));
             return;
         }
@@ -179,7 +179,7 @@ public final class Check {
         }
     }
 
-    /** Notes the problem unless the condition holds. */
+    /** Records the problem unless the condition holds. */
     void expect(boolean holds, String table, byte[] key, String problem) {
         if (!holds) {
             add(table, key, problem);

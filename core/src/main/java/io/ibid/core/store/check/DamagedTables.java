@@ -46,7 +46,7 @@ public final class DamagedTables implements AutoCloseable {
         return storage;
     }
 
-    /** The state at the start of the step. */
+    /** Returns the state at the start of the step. */
     public Snapshot snapshot() {
         return snapshot;
     }
@@ -79,7 +79,7 @@ public final class DamagedTables implements AutoCloseable {
         return batch;
     }
 
-    /** Puts an entry unless the store has it. */
+    /** Puts an entry, unless the store already has the same value. */
     public void ensure(byte[] key, byte[] value) {
         byte[] stored = snapshot.get(key);
         if (!Arrays.equals(stored, value)) {
@@ -99,7 +99,7 @@ public final class DamagedTables implements AutoCloseable {
         }
     }
 
-    /** Removes all entries with a prefix. Nothing is lost with them. */
+    /** Removes all entries with a prefix, without reporting a loss. */
     public void clear(byte... prefix) {
         forEach(prefix, (key, value) -> batch.remove(key));
     }
@@ -121,7 +121,11 @@ public final class DamagedTables implements AutoCloseable {
                 || (table == Keys.ATTACHMENTS && key.length > 1 && key[1] == Keys.REFERENCE);
     }
 
-    /** @param loss its detail is a clause, such as "lost the document 5 of cars" */
+    /**
+     * Records a loss.
+     *
+     * @param loss a loss whose detail is a clause, such as "lost the document 5 of cars"
+     */
     public void lose(Loss loss) {
         report.loss(loss.detail());
         losses.add(loss);
@@ -154,7 +158,7 @@ public final class DamagedTables implements AutoCloseable {
         snapshot = storage.snapshot();
     }
 
-    /** Why stored bytes cannot be decoded; null when they can. A failure of the storage itself is thrown. */
+    /** Returns why stored bytes cannot be decoded, or null if they can. A failure of the storage itself is thrown. */
     static @Nullable String problemOf(Runnable reading) {
         try {
             reading.run();
@@ -167,7 +171,10 @@ public final class DamagedTables implements AutoCloseable {
         }
     }
 
-    /** Such a failure may pass, and tells nothing about the entry that was being read. */
+    /**
+     * Whether the storage itself has failed. Such a failure may be transient, and implies nothing about the entry that
+     * was being read.
+     */
     static boolean isOfStorage(IbidException failure) {
         return failure.code() == ErrorCode.STORE_BACKEND
                 || failure.code() == ErrorCode.STORE_CLOSED

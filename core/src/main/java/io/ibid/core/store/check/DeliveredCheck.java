@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Checks that the copies, references, doubts and totals of the delivered evictions agree with their entries. One use.
+ * Checks that the copies, references, doubts and totals of the delivered evictions agree with their entries. Used once.
  */
 final class DeliveredCheck {
     private final Check check;

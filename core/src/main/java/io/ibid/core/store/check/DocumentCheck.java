@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks the table of documents: each record by itself, and that the other tables know it. One use. */
+/**
+ * Checks each record of the table of documents by itself, and that the other tables have their entries for it. Used
+ * once.
+ */
 final class DocumentCheck {
 
     private static final String TABLE = "documents";
@@ -38,7 +41,7 @@ final class DocumentCheck {
         this.writer = new RecordWriter(image.names());
     }
 
-    /** Documents that exist, and husks, by collection. */
+    /** Returns the numbers of existing documents and of husks, by collection. */
     SortedMap<Integer, long[]> counts() {
         return counts;
     }
@@ -66,7 +69,9 @@ final class DocumentCheck {
         return record;
     }
 
-    /** A time at which encoding the record gives its stored bytes, since a tombstone's age depends on it. */
+    /**
+     * Returns a time at which encoding the record reproduces its stored bytes. A tombstone's age depends on that time.
+     */
     static long timeOfEncoding(Record record) {
         return record.isTombstone() ? HybridClock.at((record.tombstoneHour() + 1) * HOUR_MS - 1) : 0;
     }

@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link Rebuild} that drops unsound documents, evictions and retained copies, and adds the entries that
- * the others lack. One use.
+ * The part of a {@link Rebuild} that drops unsound documents, evictions and retained copies, and adds the missing
+ * derived entries of the sound ones. Used once.
  */
 final class DocumentRebuild {
     private final DamagedTables tables;
 
-    /** Only its metadata is used, which no step of this class changes. */
+    /** Only the image's metadata is used, which no step of this class changes. */
     private final Image image;
 
     private final Check check;
@@ -77,7 +77,7 @@ final class DocumentRebuild {
         }
         byte[] change = tables.snapshot().get(owner.changeKey(commit));
         if (change == null && tables.mayHaveLost(Keys.DOCUMENTS) && !tables.mayHaveLost(Keys.CHANGES)) {
-            // The change index is intact and does not list it, so its tombstone or eviction was purged.
+            // The change index is intact and does not list the record, so its tombstone or eviction was purged.
             tables.batch().remove(key);
             tables.lose(owner.loss("dropped an outdated version of the removed document", "")
                     .withUndelivered(false));
@@ -90,8 +90,8 @@ final class DocumentRebuild {
     }
 
     /**
-     * Releasing a retained copy also leaves an eviction's entry, but keeps the stored document and its place in the
-     * change index.
+     * Whether the document itself was evicted. Releasing a retained copy also leaves an eviction entry, but keeps the
+     * stored document and its place in the change index.
      */
     private boolean wasEvicted(Owner owner, long commit, long evictedAt) {
         return tables.snapshot().get(owner.changeKey(evictedAt)) != null
@@ -104,7 +104,7 @@ final class DocumentRebuild {
         Corruption.check(!entry.evicted(), key, "it is listed as evicted");
     }
 
-    /** An evicted document with changes that no remote peer has yet. */
+    /** Rebuilds the entries of a retained copy: an evicted document with changes that no remote peer has yet. */
     private void retained(byte[] key, byte[] value) {
         Owner owner = Owner.read(image, new ByteReader(key, RetainedKeys.documentOffset(key), key.length));
         Record copy = sound(owner, key, value, "dropped the unsynced changes of the evicted document");
@@ -121,7 +121,7 @@ final class DocumentRebuild {
         }
     }
 
-    /** The record if it passes the check. Otherwise drops it, rescues its fields, and returns null. */
+    /** Returns the record if it passes the check. Otherwise drops it, rescues its fields, and returns null. */
     private @Nullable Record sound(Owner owner, byte[] key, byte[] value, String what) {
         String problem = problemOf(owner.recordKey(), value);
         if (problem == null) {
@@ -133,7 +133,7 @@ final class DocumentRebuild {
         return null;
     }
 
-    /** Why a record cannot be kept; null when it can. */
+    /** Returns why a record cannot be kept, or null if it can. */
     private @Nullable String problemOf(byte[] key, byte[] value) {
         String unreadable = DamagedTables.problemOf(() -> Corruption.check(
                 !LostNames.areUsedBy(documents.record(key, value)),
@@ -161,7 +161,10 @@ final class DocumentRebuild {
                 collection, new Metadata.Count(count.existing() + (exists ? 1 : 0), count.husks() + (isHusk ? 1 : 0)));
     }
 
-    /** A record's value stands before its causal part, and needs no dictionary. */
+    /**
+     * Reports the fields of a dropped record. This often works, because the value precedes the causal metadata and
+     * needs no dictionary.
+     */
     private void rescue(Owner owner, byte[] key, byte[] value) {
         String problem = DamagedTables.problemOf(() -> {
             Record record = Record.read(image.names(), key, owner.key(), value);
@@ -178,7 +181,7 @@ final class DocumentRebuild {
         }
     }
 
-    /** Stubs are dropped: the new store id makes a new actor. */
+    /** Rebuilds an eviction entry. Its stub is dropped, because the new store id makes a new actor. */
     private void eviction(byte[] key, byte[] value) {
         Owner owner = Owner.read(image, Keys.reader(key));
         long commit = Eviction.decode(new ByteReader(value)).commit();

@@ -11,7 +11,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.Arrays;
 import java.util.List;
 
-/** Checks that the indexes have the entries that the documents ask for, and no others. One use. */
+/** Checks that the indexes have exactly the entries that the documents require. Used once. */
 final class EntryCheck {
 
     private static final String TABLE = "index entries";
@@ -24,7 +24,7 @@ final class EntryCheck {
         this.image = image;
     }
 
-    /** That a document has its entries. */
+    /** Checks that a document has its index entries. */
     void document(Record record) {
         for (Index index : image.indexes().of(record.key().collection())) {
             if (index.reaches(record.id())) {
@@ -41,7 +41,7 @@ final class EntryCheck {
         }
     }
 
-    /** That an entry has its document. */
+    /** Checks that an index entry belongs to a document. */
     void entry(byte[] key, byte[] value) {
         Index index = image.indexes().find(EntryFormat.number(key));
         check.expect(index != null, TABLE, key, "its index does not exist");

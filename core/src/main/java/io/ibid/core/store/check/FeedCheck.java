@@ -13,12 +13,12 @@ import java.util.TreeMap;
 
 /**
  * Checks that the definitions of change feeds can be read, and that each outbox has exactly the events that it counts.
- * One use.
+ * Used once.
  */
 final class FeedCheck {
     static final String TABLE = "feeds";
 
-    /** What was found of one outbox. */
+    /** The totals that the scan has found for one outbox. */
     private static final class Found {
         long events;
         long pendingBytes;

@@ -1,12 +1,11 @@
 package io.ibid.core.store.check;
 
 /**
- * One thing that is wrong with a store.
+ * One problem of a store.
  *
- * @param table what the entry belongs to, for instance {@code documents}
- * @param key the entry: the table's letter and the rest in hexadecimal, with the document it belongs to where that can
- *     be told
- * @param problem what is wrong with it
+ * @param table the name of the entry's table, such as {@code documents}
+ * @param key the entry's key: the table's letter and the rest in hexadecimal, followed by its document if that is known
+ * @param problem what is wrong with the entry
  */
 public record Finding(String table, String key, String problem) {
 

@@ -12,7 +12,9 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import java.util.Arrays;
 
-/** Checks the tables that follow the documents: changes, evictions, expiry of tombstones. One use. */
+/**
+ * Checks the tables that are derived from the documents: changes, evictions, and the expiry of tombstones. Used once.
+ */
 final class IndexCheck {
 
     private final Check check;
@@ -26,7 +28,7 @@ final class IndexCheck {
         this.chainFrom = CommitChain.first(image.snapshot(), image.head().commit());
     }
 
-    /** How many evicted documents there are. */
+    /** Returns the number of evicted documents that the scan has found. */
     long evictions() {
         return evictions;
     }

@@ -12,16 +12,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Fills the gaps of the dictionaries with placeholders, so that the numbers behind a gap keep their meaning. A record
+ * Fills the gaps of the dictionaries with placeholders, so that the numbers after a gap keep their meaning. A record
  * that uses a placeholder is dropped. Stateless.
  */
 final class LostNames {
     private static final String COLLECTION = "__lost_";
 
-    /** A real actor or store id is a hash or random, and never begins with so many bytes FF. */
+    /**
+     * The number of 0xFF bytes with which a placeholder begins. A real actor or store id is a hash or random, and never
+     * begins so.
+     */
     private static final int MARK_BYTES = 12;
 
-    /** A number further behind the last one is garbage. */
+    /** The largest gap to fill. A number further beyond the last one is garbage. */
     private static final int GAP_MAX = 1 << 24;
 
     private LostNames() {}
@@ -32,7 +35,7 @@ final class LostNames {
         fillGaps(tables, Keys.STORES, StoreId.LENGTH);
     }
 
-    /** @param length that of each name; 0 for strings */
+    /** @param length the length of each name in bytes; 0 if the names are strings */
     private static void fillGaps(DamagedTables tables, byte letter, int length) {
         SortedSet<byte[]> names = new TreeSet<>(Arrays::compare);
         int[] last = {0};
@@ -75,7 +78,7 @@ final class LostNames {
         return isLost(record.key().collection());
     }
 
-    /** The name of a collection whose number lies behind the dictionary's end. */
+    /** Returns the placeholder for a collection whose number is beyond the dictionary's end. */
     static String collection(int number) {
         return COLLECTION + number;
     }

@@ -9,7 +9,7 @@ import io.ibid.core.value.ByteReader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks the metadata besides the dictionaries, and that its counts are right. One use. */
+/** Checks the metadata other than the dictionaries, and that its counts are right. Used once. */
 final class MetadataCheck {
 
     private static final String TABLE = "metadata";
@@ -60,7 +60,7 @@ final class MetadataCheck {
         }
     }
 
-    /** Compares the counts with what was found. */
+    /** Compares the stored counts with those of the scan. */
     void finish(SortedMap<Integer, long[]> documents, long evictions) {
         long counted = Metadata.evictions(image.snapshot());
         check.expect(

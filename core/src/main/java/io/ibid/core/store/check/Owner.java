@@ -36,7 +36,7 @@ record Owner(int collection, DocumentKey key) {
         return Keys.change(collection, commit, key.id());
     }
 
-    /** @param what such as "lost the document" */
+    /** @param what the beginning of the loss's detail, such as "lost the document" */
     Loss loss(String what, String problem) {
         return new Loss(Loss.DAMAGED, what + " " + this + (problem.isEmpty() ? "" : ": " + problem)).withDocument(key);
     }

@@ -11,8 +11,8 @@ import io.ibid.core.store.record.Keys;
 import java.util.Arrays;
 
 /**
- * Checks the parts of a change that a crash has left half written, which must all be there, and that there are none
- * without. Stateless.
+ * Checks the parts of a change that a crash has interrupted. All remaining parts must be present, and no part may exist
+ * without such a change. Stateless.
  */
 final class PartCheck {
 
@@ -20,7 +20,7 @@ final class PartCheck {
 
     private PartCheck() {}
 
-    /** Whether the other tables stand between two commits, so that they must not be checked. */
+    /** Checks the parts, and returns whether a change is partly applied. The other tables must not be checked then. */
     static boolean isUnderWay(Check check, Snapshot snapshot) {
         Metadata.Applying applying;
         try {

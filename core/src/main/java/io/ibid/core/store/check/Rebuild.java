@@ -21,14 +21,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a sound store of the entries that a damaged one has left, in place. Its steps are {@link #metadata},
- * {@link #documents} and {@link
- * #dropWhatCheckRefuses}. After a crash they can be run again from the first.
+ * Rebuilds a sound store, in place, from the surviving entries of a damaged one. Its steps are {@link #metadata},
+ * {@link #documents} and {@link #dropWhatCheckRefuses}. After a crash they can be run again from the first.
  *
- * <p>The documents are the truth, and whatever follows from them is made to agree: indexes, counts, the change index,
- * the expiry of tombstones, references to attachments. The result has a new store id and no resume tokens, like a store
- * that was restored from a backup: it may have lost events that remote peers have seen, and they offer it everything
- * again.
+ * <p>The documents are the source of truth, and all derived data is made to agree with them: indexes, counts, the
+ * change index, the expiry of tombstones, and references to attachments. The result has a new store id and no resume
+ * tokens, like a store that was restored from a backup. It may have lost events that remote peers have seen, so they
+ * offer it all documents again.
  */
 public final class Rebuild {
     /** Knows how far this store's changes were delivered. */
@@ -48,7 +47,10 @@ public final class Rebuild {
         this.tables = tables;
     }
 
-    /** Tells newer values of a key from older ones: the commit of a record, of an eviction or of the head; else 0. */
+    /**
+     * Returns a number that orders the values of one key by age: the commit of a record, of an eviction or of the head.
+     * Returns 0 for other keys.
+     */
     public static long version(byte[] key, byte[] value) {
         boolean isRecord = begins(key, Keys.DOCUMENTS)
                 || begins(key, RetainedKeys.TABLE, RetainedKeys.COPY)
@@ -67,8 +69,8 @@ public final class Rebuild {
     }
 
     /**
-     * Drops the local state that cannot be decoded, finishes a large commit, and returns the newest commit of which a
-     * trace is left.
+     * Drops the local state that cannot be decoded, finishes a large commit, and returns the newest commit that has
+     * left a trace.
      */
     public long findHead() {
         requireKnownFormat(tables.snapshot());
@@ -101,8 +103,8 @@ public final class Rebuild {
     }
 
     /**
-     * @throws IbidException {@code store/format} if the store names a format that this version cannot read. A lost name
-     *     is no obstacle
+     * @throws IbidException {@code store/format} if the store names a format that this version cannot read. A lost
+     *     format entry is accepted
      */
     public static void requireKnownFormat(Snapshot snapshot) {
         byte[] format = snapshot.get(Keys.meta(Keys.FORMAT));
@@ -113,7 +115,7 @@ public final class Rebuild {
 
     private void finishParts() {
         Metadata.Applying applying = Metadata.applying(tables.snapshot());
-        // The entry of a finished commit comes back when its removal is lost.
+        // The entry of a finished commit reappears if its removal was lost.
         if (applying != null && applying.commit() > storedHead().commit()) {
             Parts.recover(tables.storage());
         }
@@ -149,7 +151,10 @@ public final class Rebuild {
         tables.endStep();
     }
 
-    /** A new chain up to the head: no token names the new store id yet, so its links need not be the old ones. */
+    /**
+     * Writes a new commit chain up to the head. No resume token names the new store id yet, so the links may differ
+     * from the old ones.
+     */
     private void chain(long headCommit, long hlc) {
         byte[] link = Metadata.Head.NONE.link();
         for (long first = 0; first <= headCommit; first += CommitChain.BLOCK) {
@@ -176,7 +181,7 @@ public final class Rebuild {
         });
     }
 
-    /** Without their outboxes: each feed begins with {@code requeryRequired}. */
+    /** Keeps the feeds' definitions and drops their outboxes, so each feed begins with {@code requeryRequired}. */
     private void feedDefinitions() {
         tables.forEach(new byte[] {FeedKeys.TABLE}, (key, value) -> {
             if (begins(key, FeedKeys.TABLE, FeedKeys.DEFINITION)) {
@@ -206,8 +211,8 @@ public final class Rebuild {
     }
 
     /**
-     * Drops the remaining entries that are undecodable or orphaned. Dropping one can leave others without their
-     * neighbour, hence the rounds.
+     * Drops the remaining entries that are undecodable or orphaned. Dropping one entry can orphan others, so this
+     * repeats until nothing is dropped.
      */
     public void dropWhatCheckRefuses() {
         for (boolean[] hasDropped = {true}; hasDropped[0]; tables.endStep()) {

@@ -8,7 +8,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 
-/** Checks what is kept about remote peers: resume tokens and acknowledgements. One use. */
+/** Checks the data about remote peers: resume tokens and acknowledgements. Used once. */
 final class RemotePeerCheck {
 
     private final Check check;

@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks the table of retained documents: each copy by itself, and that its order, references and sizes agree with the
- * copies. One use.
+ * Checks each retained copy by itself, and that the table's order, references and sizes agree with the copies. Used
+ * once.
  */
 final class RetainedCheck {
     static final String TABLE = "retained";

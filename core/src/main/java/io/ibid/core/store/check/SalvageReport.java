@@ -2,9 +2,9 @@ package io.ibid.core.store.check;
 
 import io.ibid.core.value.Value;
 
-/** Takes what a salvage has to tell an operator. The store itself lists the losses in {@code system:losses}. */
+/** Receives a salvage's report to an operator. The store itself lists the losses in {@code system:losses}. */
 public interface SalvageReport {
-    /** For a device, which has no operator. */
+    /** Discards the report, for a device, which has no operator. */
     SalvageReport NONE = new SalvageReport() {
         @Override
         public void loss(String sentence) {}
@@ -13,9 +13,9 @@ public interface SalvageReport {
         public void rescued(int collectionNumber, String collection, Value.Struct document) {}
     };
 
-    /** One sentence about something that was dropped or is outdated. */
+    /** Reports, in one sentence, data that was dropped or is outdated. */
     void loss(String sentence);
 
-    /** The fields of a dropped document, as far as they can be read without its causal history. */
+    /** Reports the fields of a dropped document, as far as they can be read without its causal history. */
     void rescued(int collectionNumber, String collection, Value.Struct document);
 }

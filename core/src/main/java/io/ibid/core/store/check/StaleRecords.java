@@ -14,11 +14,11 @@ import java.util.List;
 
 /**
  * The part of a {@link Rebuild} that finds lost records by the traces that they have left in other tables, and lists
- * them. One use.
+ * them. Used once.
  *
  * <p>Where a record is lost, an older version of it may have surfaced from an older file. That version is dropped if
- * the document was evicted or deleted since, or if sync brings the lost version back. Otherwise it is the best that is
- * left of undelivered work.
+ * the document was evicted or deleted since, or if sync brings the lost version back. Otherwise it is kept, as the best
+ * remaining copy of undelivered work.
  */
 final class StaleRecords {
     private final DamagedTables tables;
@@ -71,7 +71,10 @@ final class StaleRecords {
         }
     }
 
-    /** A record that the change index still lists was inserted again after the deletion. */
+    /**
+     * Drops a record that has outlived its deletion. A record that the change index still lists was inserted again
+     * afterwards, and stays.
+     */
     private void tombstone(byte[] key) {
         Owner owner = Owner.read(image, Keys.reader(key).skip(Integer.BYTES));
         byte[] record = tables.snapshot().get(owner.recordKey());
@@ -113,7 +116,11 @@ final class StaleRecords {
         }
     }
 
-    /** @param kept the commit of the older version that has surfaced; 0 for none */
+    /**
+     * Reports a lost record, and keeps or drops its older version.
+     *
+     * @param kept the commit of the older version that has surfaced; 0 for none
+     */
     private void lose(Owner owner, long ownCommit, long kept) {
         Boolean isUndelivered = delivery.isUndelivered(owner.key(), ownCommit);
         boolean keepsOlder = kept > 0 && (isUndelivered == null || isUndelivered);

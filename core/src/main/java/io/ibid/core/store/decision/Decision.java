@@ -3,12 +3,13 @@ package io.ibid.core.store.decision;
 import io.ibid.core.store.change.Proposal;
 
 /**
- * The first half of every change of state. Runs as holder of the write lock, off the loop; may read the head, the clock
- * and random numbers through it, and nothing that another turn may change.
+ * Decides what a write will change; {@code Apply} then turns the result into a batch. A decision runs off the loop
+ * while it holds the write lock. It may read the head, and through it the clock and random numbers, but no state that
+ * the loop may change meanwhile.
  */
 @FunctionalInterface
 public interface Decision {
 
-    /** What to do: a {@code Change}, or the {@code Need} of a unit that cannot be applied. */
+    /** Returns a {@code Change}, or the {@code Need} of a unit that cannot be applied. */
     Proposal decide(Head head);
 }

@@ -7,7 +7,8 @@ import io.ibid.core.store.record.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sync knows about where this store's changes have arrived. EVICT asks it which documents to retain. Any thread.
+ * Reports which of this store's changes have reached remote peers. Sync implements it, and EVICT uses it to choose the
+ * documents to retain. Thread-safe.
  */
 public interface DeliveryStatus {
     /** For a store whose changes go nowhere, and for evictions that retain nothing. */
@@ -36,7 +37,7 @@ public interface DeliveryStatus {
         return false;
     }
 
-    /** What is kept of evicted documents that a server has. */
+    /** Returns the policy for keeping evicted documents that a server already has. */
     default KeepingPolicy keeping() {
         return KeepingPolicy.NONE;
     }
@@ -49,7 +50,7 @@ public interface DeliveryStatus {
     }
 
     /**
-     * Whether a collection stays on this device. Until the application sets sync scopes, those of the last run count.
+     * Whether a collection stays on this device. Until the application sets sync scopes, those of the last run apply.
      */
     default boolean isLocal(String collection) {
         return false;
@@ -63,32 +64,32 @@ public interface DeliveryStatus {
         return true;
     }
 
-    /** Whether a remote peer may have been sent this commit. In doubt it has. */
+    /** Whether this commit may have been sent to a remote peer. Returns true if that is unknown. */
     default boolean mayHaveLeft(long commit) {
         return true;
     }
 
-    /** A commit up to which all changes of the collection are delivered. */
+    /** Returns a commit up to which all changes of the collection are delivered. */
     default long settledUpTo(String collection) {
         return 0;
     }
 
-    /** A commit up to which all changes of the document are delivered, whatever other documents are refused. */
+    /** Returns a commit up to which all changes of the document are delivered, whatever other documents are refused. */
     default long settledUpTo(DocumentKey key) {
         return 0;
     }
 
     /**
-     * Why a remote peer at which delivery ends does not take this document or copy, as a reason's label; null if none
-     * has refused it.
+     * Returns the label of the reason for which a final recipient has rejected this document or copy, or null if none
+     * has.
      */
     default @Nullable String refusal(Record record) {
         return null;
     }
 
     /**
-     * Whether the document or copy is refused for a reason that no retry ends: its size, or permissions that still
-     * forbid it.
+     * Whether the document or copy is rejected for a reason that no retry can remove: its size, or permissions that
+     * still forbid it.
      *
      * @param isPermitted whether the present login may write it
      */
@@ -96,11 +97,11 @@ public interface DeliveryStatus {
         return false;
     }
 
-    /** Whether a remote peer at which delivery ends has a stored document's changes up to a commit. */
+    /** Whether a final recipient (see {@link #endsAt}) has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 
     /**
-     * Whether a content's token belongs to the undelivered changes of its document. One that was relayed, or delivered
+     * Whether a blob's token belongs to the undelivered changes of its document. A token that was relayed, or delivered
      * before them, does not.
      */
     default boolean awaitsToken(Record record, UndeliveredContents.Entry content) {
@@ -108,8 +109,8 @@ public interface DeliveryStatus {
     }
 
     /**
-     * Whether a change of the collection is delivered once this store has it: a server, or any peer where the change
-     * goes to no server.
+     * Whether the remote store is a final recipient, so that a change of the collection is delivered once that store
+     * has it. That holds for a server, and for any peer if the change goes to no server.
      */
     boolean endsAt(StoreId remote, String collection);
 }

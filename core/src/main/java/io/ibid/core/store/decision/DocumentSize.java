@@ -15,7 +15,7 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Holds a written document to the limits of its size. Stateless. */
+/** Enforces the size limits of a written document. Stateless. */
 final class DocumentSize {
     private DocumentSize() {}
 
@@ -48,7 +48,10 @@ final class DocumentSize {
                         + kilobytes(settings.softBytesMax()) + " KB bytes and might have reduced performance"));
     }
 
-    /** The wire repeats the keys of a map for each field in it. That adds less than the square of the stored size. */
+    /**
+     * Warns if the document is too large for the wire, which repeats a map's keys for each field in it. That adds less
+     * than the square of the stored size.
+     */
     private static void checkSent(DocumentId document, Encoded encoded, List<Warning> warnings) {
         long stored = encoded.valueBytes();
         if (!SyncThreshold.ENTRY_BYTES.isExceededBy(stored * stored)) {

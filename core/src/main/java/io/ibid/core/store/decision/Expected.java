@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of the documents that a transaction turns to. Those that a statement has announced are looked up
- * together, which takes a storage half the time. Confined like its transaction.
+ * Loads the stored state of the documents that a transaction touches. Documents that a statement has announced are
+ * prefetched in one lookup, which halves the storage's time. Confined like its transaction.
  */
 final class Expected {
 
@@ -23,17 +23,17 @@ final class Expected {
 
     private final long documentsMax;
 
-    /** @param spill its bound on memory also bounds what is looked up together; null for none */
+    /** @param spill its memory limit also bounds a prefetch; null for no bound */
     Expected(Image image, WriteSettings settings, @Nullable Spill spill) {
         this.image = image;
-        // The size of a record is unknown until it is read, so each is taken to be as large as a document may be.
+        // The size of a record is unknown until it is read, so each is assumed to be as large as a document may be.
         long documentBytes = Math.max(settings.hardBytesMax(), WriteSettings.STANDARD.hardBytesMax());
         this.documentsMax = spill == null ? Long.MAX_VALUE : 2 * spill.keptBytesMax() / documentBytes;
     }
 
     /**
-     * Looks up what is about to be inserted. Ids that are no short strings are left to {@link #take}, as is whatever is
-     * wrong with them.
+     * Prefetches the documents that are about to be inserted. Ids other than short strings are left to {@link #take},
+     * and so is their validation.
      */
     void look(String collection, List<Value> documents) {
         found.clear();
@@ -56,7 +56,7 @@ final class Expected {
         }
     }
 
-    /** A document that the transaction has not touched yet. */
+    /** Returns the stored state of a document that the transaction has not touched yet. */
     Pending take(DocumentKey key) {
         Pending known = found.remove(key);
         return known == null ? Pending.load(image, key) : known;

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides the steps of change feeds. A step for a feed that no longer exists is {@link Change#NOTHING}. Holder of the
+ * Decides the steps of change feeds. A step for a feed that no longer exists is {@link Change#NOTHING}. Requires the
  * write lock.
  */
 public final class FeedWork {
@@ -82,7 +82,7 @@ public final class FeedWork {
         return ifPresent(head, feed, new FeedStep.Skip(feed, position));
     }
 
-    /** Removes some events that nobody needs, and closes a {@linkplain FeedSet#hasGap gap}. */
+    /** Removes some delivered or dropped events, and closes a {@linkplain FeedSet#hasGap gap}. */
     public static Change sweep(Head head) {
         FeedSet feeds = head.image().feeds();
         return feeds.hasGarbage() || feeds.hasGap(head.image()) ? change(head, new FeedStep.Sweep()) : Change.NOTHING;
@@ -133,7 +133,7 @@ public final class FeedWork {
         return change(head, new FeedStep.Backfill(feed, events, null));
     }
 
-    /** What the keys of all documents that the feed may select begin with. */
+    /** Returns the key prefix of all documents that the feed may select. */
     private static byte[] documents(Image image, FeedDefinition definition) {
         String collection = definition.source().collection();
         return collection == null ? new byte[] {Keys.DOCUMENTS} : Keys.documents(image.collection(collection));

@@ -6,7 +6,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 
-/** Ids that nobody else has. Stateless. */
+/** Generates unique random ids. Stateless. */
 public final class GeneratedId {
 
     private GeneratedId() {}
@@ -17,7 +17,7 @@ public final class GeneratedId {
         return StoreId.of(bytes);
     }
 
-    /** For a document that is inserted without one: a random UUID (version 4) as text. */
+    /** Returns a random UUID (version 4) as a string, for a document that is inserted without an id. */
     static DocumentId ofDocument(Randomness randomness) {
         byte[] bytes = new byte[16];
         randomness.fill(bytes);

@@ -36,8 +36,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state of the store, published or not, and what it takes to decide on changes to it. Only the holder of the
- * write lock may use it, and only during that turn.
+ * The newest state of the store, published or not, together with the clock and the other means of deciding changes to
+ * it. It may be used only while the write lock is held.
  */
 public final class Head {
 
@@ -54,7 +54,7 @@ public final class Head {
     private final OpeningId opening;
 
     /**
-     * @param lease up to which time the clock may go without another write, as it is on disk
+     * @param lease the stored time up to which the clock may advance without writing a new lease
      * @param hardBoundMs see {@link HybridClock}
      */
     public Head(Published newest, long lease, Clock wall, Randomness randomness, long hardBoundMs) {
@@ -73,12 +73,12 @@ public final class Head {
 
     // ---- for the store
 
-    /** The state behind the last batch that was written, durable or not. */
+    /** Returns the state after the last written batch, which may not be durable yet. */
     public Published newest() {
         return newest;
     }
 
-    /** Continues from the state behind a change. The one before is the caller's to close. */
+    /** Moves to the state after a change. The caller closes the previous state. */
     public void moveTo(Published next, Change change) {
         newest = next;
         if (change.node().lease() != 0) {
@@ -90,7 +90,7 @@ public final class Head {
         }
     }
 
-    /** Continues from a salvaged state, which may have another store id. The one before is the caller's to close. */
+    /** Moves to a salvaged state, which may have another store id. The caller closes the previous state. */
     public void restartAt(Published salvaged, long storedLease) {
         newest = salvaged;
         lease = storedLease;
@@ -99,12 +99,12 @@ public final class Head {
         latest.clear();
     }
 
-    /** Where transactions may put what they write; null: nowhere. */
+    /** Sets where transactions spill their writes. With null they stay in memory. */
     public void spillTo(@Nullable Spill place) {
         spill = place;
     }
 
-    /** Takes another {@link #opening} whenever the machine has been suspended from now on. */
+    /** From now on, draws a new {@link #opening} id whenever the machine has been suspended. */
     public void watchForSuspension() {
         opening.watchForSuspension();
     }
@@ -115,38 +115,38 @@ public final class Head {
         return newest.storeId();
     }
 
-    /** The newest commit, 0 for none. */
+    /** Returns the newest commit, or 0 if there is none. */
     public long commitId() {
         return image().head().commit();
     }
 
-    /** What the store has of a document, tombstone or not; null for nothing. */
+    /** Returns the stored record of a document, which may be a tombstone, or null if there is none. */
     public @Nullable Record record(DocumentKey key) {
         return image().record(key);
     }
 
-    /** All events that the store has of a document; empty for nothing. */
+    /** Returns the version vector of a stored document, which is empty if there is none. */
     public VersionVector vv(DocumentKey key) {
         Record record = record(key);
         return record == null ? VersionVector.EMPTY : record.vv();
     }
 
-    /** The resume token for a sender, or null. */
+    /** Returns the resume token for a sender, or null. */
     public @Nullable Token token(StoreId sender) {
         return image().token(sender);
     }
 
-    /** Whether a document has a token of this content, be it in a value that is not shown. */
+    /** Whether a document has a token of this blob, even in a value that is not shown. */
     public boolean isReferenced(AttachmentId id) {
         return References.exist(image(), id);
     }
 
-    /** Forgets which restricted credentials have uploaded the content. */
+    /** Returns the removals of the rows that record which restricted credentials have uploaded the blob. */
     public List<SidePut> uploadRemovals(AttachmentId id) {
         return ReferenceTrust.uploadRemovals(image(), id);
     }
 
-    /** The indexes, and how far they have come. */
+    /** Returns the indexes and the progress of their builds. */
     public IndexSet indexes() {
         return image().indexes();
     }
@@ -158,58 +158,62 @@ public final class Head {
     }
 
     /**
-     * Decides on a unit of another store.
+     * Decides a unit from another store.
      *
-     * @return a {@code Need} when deltas build on what is not here, {@link Change#NOTHING} when nothing in it is new
+     * @return a {@code Need} if deltas build on writes that this store lacks, {@link Change#NOTHING} if the unit has
+     *     nothing new
      */
     public Proposal unit(IncomingUnit unit) {
         return unit(unit, new Refusals());
     }
 
-    /** Likewise, and tells what of it is not taken; not to be believed when the answer is a {@code Need}. */
+    /**
+     * As {@link #unit(IncomingUnit)}, and records the rejected changes in {@code refusals}. These are void if the
+     * result is a {@code Need}.
+     */
     public Proposal unit(IncomingUnit unit, Refusals refusals) {
         return new UnitDecision(this, unit, refusals).decide();
     }
 
-    /** A change of side puts alone. */
+    /** Returns a change that consists only of side puts. */
     public Change beside(List<SidePut> sidePuts) {
         return new Change.Beside(lastTime(), sidePuts, NodeEffects.NONE);
     }
 
-    /** A change of the local state. */
+    /** Returns a change of the local state. */
     public Change localState(List<SidePut> writes) {
         return new Change.LocalEntries(lastTime(), writes);
     }
 
-    /** A change that adds rows to {@code system:losses}. */
+    /** Returns a change that adds rows to {@code system:losses}. */
     public Change addLosses(List<Loss> losses) {
         return localState(lossPuts(losses));
     }
 
     /**
-     * The side puts with which another change adds rows to {@code system:losses}. Readers see them with the next
-     * published state.
+     * Returns the side puts with which another change adds rows to {@code system:losses}. Readers see them with the
+     * next published state.
      */
     public List<SidePut> lossPuts(List<Loss> losses) {
         return LossTable.additions(image().snapshot(), losses, wallMs());
     }
 
-    /** Gives the store a new id: it was restored to an older state, or runs twice. */
+    /** Returns the change that gives the store a new id, because it was restored to an older state or runs twice. */
     public Change renewal() {
         return new Change.Renewal(lastTime(), GeneratedId.ofStore(randomness));
     }
 
-    /** Notes documents of which a remote peer has an older version than this store. They must be here. */
+    /** Stores repairs: documents of this store of which the remote peer has an older version. */
     public Change addRepairs(StoreId remote, List<DocumentKey> documents) {
         return putRepairs(remote, documents, new byte[0]);
     }
 
-    /** Documents that the remote peer is behind on, at most so many. */
+    /** Returns up to {@code max} documents of which the remote peer has an older version. */
     public List<DocumentKey> repairs(StoreId remote, int max) {
         return newest.repairs(remote, max);
     }
 
-    /** The remote peer has them now. */
+    /** Removes repairs that the remote peer has received. */
     public Change removeRepairs(StoreId remote, List<DocumentKey> documents) {
         return putRepairs(remote, documents, null);
     }
@@ -220,7 +224,7 @@ public final class Head {
                 .toList());
     }
 
-    // ---- for the deciders of this capacity
+    // ---- for the deciders in this package
 
     Image image() {
         return newest.image();
@@ -234,13 +238,13 @@ public final class Head {
         return newest.snapshotSource(settings);
     }
 
-    /** Where a transaction may put what it writes; null: nowhere. */
+    /** Returns where a transaction may spill its writes, or null if they must stay in memory. */
     @Nullable
     Spill spill() {
         return spill;
     }
 
-    /** The author of this store in an epoch. */
+    /** Returns the author of this store in an epoch. */
     public Author author(long epoch) {
         Author known = author;
         if (known == null || authorEpoch != epoch) {
@@ -252,7 +256,10 @@ public final class Head {
         return known;
     }
 
-    /** The random id that tells this opening of the store from all others, also from those of its copies. */
+    /**
+     * Returns the random id that distinguishes this opening of the store from all others, including those of its
+     * copies.
+     */
     public int opening() {
         return opening.value();
     }
@@ -261,17 +268,17 @@ public final class Head {
         return GeneratedId.ofDocument(randomness);
     }
 
-    /** The time of a transaction. */
+    /** Advances the clock, and returns the time for a transaction. */
     long tick() {
         return clock.tick(wallMs());
     }
 
-    /** Lets the clock continue from a time that a document has seen; false when it is too far ahead for that. */
+    /** Advances the clock to a time from a document. Returns false if that time is too far ahead. */
     boolean adopt(long hlc) {
         return clock.observe(hlc, wallMs());
     }
 
-    /** The time of the last event, without another tick. */
+    /** Returns the time of the last event, without advancing the clock. */
     long lastTime() {
         return clock.last();
     }
@@ -292,7 +299,7 @@ public final class Head {
         return clock.acceptableFromMs(vv);
     }
 
-    /** A decided change was not written. When it comes again, it must not count as a causal gap. */
+    /** Called when a decided change was not written. When the change comes again, it must not count as a causal gap. */
     public void onWriteRejected() {
         latest.clear();
     }
@@ -301,19 +308,19 @@ public final class Head {
         return latest;
     }
 
-    /** Times up to this one are believed. */
+    /** Returns the greatest time that is still plausible. */
     long believedUpTo() {
         return HybridClock.at(wallMs() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value());
     }
 
-    /** What must be written with a change that the clock's ticks up to now are part of. */
+    /** Returns the lease and epoch that a change must store, to cover the clock's ticks so far. */
     NodeEffects effects(long epoch) {
         long ceiling = clock.ceiling();
         return new NodeEffects(
                 ceiling == lease ? 0 : ceiling, epoch == image().identity().epoch() ? -1 : epoch);
     }
 
-    /** Counts one more stub; true when there are too many of them. */
+    /** Counts one more stub, and returns whether there are too many. */
     boolean countsStub() {
         if (stubs < 0) {
             stubs = Stubs.count(image().snapshot());

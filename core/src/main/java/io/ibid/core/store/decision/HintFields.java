@@ -4,15 +4,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Which fields of a deleted document are worth keeping in its tombstone: those that known subscriptions decide on, so
- * that the tombstone finds its way to them.
+ * Chooses the fields that a deleted document keeps in its tombstone. These are the fields that known subscriptions
+ * filter on, so that the tombstone reaches those subscribers.
  */
 @FunctionalInterface
 public interface HintFields {
 
-    /** No field is known to matter. */
+    /** Keeps no fields. */
     HintFields NONE = collection -> List.of();
 
-    /** Names of top-level fields. */
+    /** Returns the names of the top-level fields to keep. */
     Collection<String> of(String collection);
 }

@@ -21,10 +21,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what is done to indexes. A new one is built in steps, each a change of its own between those of other
- * writers, in the order of the documents' ids; the definition says how far it has come, and writes of documents keep up
- * what lies behind that point and leave alone what lies before it. So the state after every step is exact, and a crash
- * costs nothing: building continues where it stood. Stateless.
+ * Decides the creation, building and dropping of indexes. Stateless.
+ *
+ * <p>A new index is built in steps, in the order of the documents' ids. Each step is a change of its own, so other
+ * writers run in between. The index's definition records the last id that the build has reached. A write maintains the
+ * entries of documents up to that id, and leaves later documents to the build. So the state after every step is exact,
+ * and after a crash the build resumes where it stopped.
  */
 public final class IndexWork {
 
@@ -33,7 +35,7 @@ public final class IndexWork {
     /**
      * Creates an index.
      *
-     * @return {@link Change#NOTHING} when there is one of that name and that is fine
+     * @return {@link Change#NOTHING} if an index of that name exists and {@code ifNotExists} is set
      * @throws IbidException {@code query/evaluation} when the name is taken or there are too many keys
      */
     public static Change create(Head head, IndexShape shape, boolean ifNotExists) {
@@ -55,7 +57,7 @@ public final class IndexWork {
     /**
      * Drops an index, built or not.
      *
-     * @return {@link Change#NOTHING} when there is none and that is fine
+     * @return {@link Change#NOTHING} if there is no such index and {@code ifExists} is set
      * @throws IbidException {@code query/evaluation} when there is none of that name
      */
     public static Change drop(Head head, String collection, String name, boolean ifExists) {
@@ -70,9 +72,10 @@ public final class IndexWork {
     }
 
     /**
-     * The next step of what is unfinished; {@link Change#NOTHING} when nothing is.
+     * Returns the next step of an unfinished build or drop, or {@link Change#NOTHING} if there is none.
      *
-     * @param stepMax a bound on its documents or entries, beside {@link StoreThreshold#INDEX_STEP_DOCUMENTS}
+     * @param stepMax a bound on the step's documents or entries, in addition to
+     *     {@link StoreThreshold#INDEX_STEP_DOCUMENTS}
      */
     public static Change next(Head head, int stepMax) {
         Index index = unfinished(head.indexes());
@@ -86,7 +89,7 @@ public final class IndexWork {
         };
     }
 
-    /** What is to be done first: people wait for an index, but not for the end of one. */
+    /** Returns the index to work on. Builds come before drops, because users wait for a new index. */
     private static @Nullable Index unfinished(IndexSet indexes) {
         Index dropped = null;
         for (Index index : indexes.all()) {

@@ -14,14 +14,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one change keeps of the delivered documents that it evicts. It adds at most what the
- * {@link KeepingPolicy} allows in all, and nothing on a full disk. Confined to the holder of the write lock.
+ * Decides which data one change keeps of the delivered documents that it evicts. In total it keeps at most what the
+ * {@link KeepingPolicy} allows, and nothing on a full disk. Confined to the holder of the write lock.
  */
 final class Keeper {
-    /** About what an entry without a copy takes. */
+    /** The approximate size of an entry without a copy. */
     private static final int ENTRY_BYTES = 100;
 
-    /** The free space is asked for in steps of at least this size. */
+    /** The free space is checked in steps of at least this size. */
     private static final long SPACE_STEP_BYTES = 64 << 10;
 
     private final Head head;
@@ -42,7 +42,7 @@ final class Keeper {
         this.delivery = delivery;
     }
 
-    /** For a stored document without undelivered changes. Null keeps nothing. */
+    /** Returns what to keep of a stored document without undelivered changes, or null for nothing. */
     Change.@Nullable Keep ofStored(Record record) {
         DocumentKey key = record.key();
         if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
@@ -64,7 +64,7 @@ final class Keeper {
         return origin == null || !delivery.endsAt(origin, record.key().collection());
     }
 
-    /** For the retained copies of a document that a remote peer has confirmed. Null keeps nothing. */
+    /** Returns what to keep of retained copies that a remote peer has confirmed, or null for nothing. */
     Change.@Nullable Keep ofReleased(DocumentKey key, List<Copy> copies) {
         if (!delivery.endsAtServer(key.collection()) || copies.stream().anyMatch(this::isForbiddenDeletion)) {
             return null;
@@ -77,8 +77,8 @@ final class Keeper {
     }
 
     /**
-     * A server confirms such a deletion without storing it, if it has never had the document. No wider login may send
-     * it later.
+     * Whether the copy is a deletion that its user may not write. A server that has never had the document confirms
+     * such a deletion without storing it, and a login with wider permissions must not send it later.
      */
     private boolean isForbiddenDeletion(Copy copy) {
         DocumentKey key = copy.record().key();

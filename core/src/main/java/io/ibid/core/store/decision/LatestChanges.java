@@ -8,9 +8,9 @@ import io.ibid.core.threshold.StoreThreshold;
 import java.util.TreeMap;
 
 /**
- * Tracks the newest change of each author that has arrived since the store was opened. An actor knows all that it has
- * written before. So if a change arrives after a newer one of the same actor, the newer one was shown without it.
- * Dependencies between actors are not tracked. Confined to the holder of the write lock.
+ * Tracks the newest change of each author that has arrived since the store was opened. Each change of an actor depends
+ * on that actor's earlier changes. So if a change arrives after a newer one of the same actor, the newer one was shown
+ * without its dependency. Dependencies between actors are not tracked. Confined to the holder of the write lock.
  */
 final class LatestChanges {
 
@@ -34,8 +34,8 @@ final class LatestChanges {
     }
 
     /**
-     * @param hlcMax the times of documents that were written with a wrong clock lie beyond it, and say nothing of the
-     *     order of others
+     * @param hlcMax later times are ignored: they come from a wrong clock, and imply nothing about the order of other
+     *     changes
      */
     void add(VersionVector vv, long hlcMax) {
         for (int i = 0; i < vv.size(); i++) {

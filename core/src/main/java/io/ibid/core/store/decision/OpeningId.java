@@ -17,7 +17,7 @@ final class OpeningId {
     private int value;
     private boolean watchesForSuspension;
 
-    /** The wall clock minus the monotonic clock, when it was last looked at. */
+    /** The wall clock minus the monotonic clock, at the last check. */
     private long clockOffsetMs;
 
     OpeningId(Clock clock, Randomness randomness) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which stored documents of a snapshot have changes that this store must still deliver. EVICT, logins and the
- * status all ask here. Confined to one thread.
+ * status all use this class. Confined to one thread.
  */
 public final class OwnChanges {
     private final Published state;
@@ -43,7 +43,7 @@ public final class OwnChanges {
         this.delivery = delivery;
     }
 
-    /** Whether a stored document or tombstone has an undelivered change. In doubt it has. */
+    /** Whether a stored document or tombstone has an undelivered change. Returns true if that is uncertain. */
     public boolean isUndelivered(Record record) {
         String collection = record.key().collection();
         if (!delivery.isExpected(collection) || delivery.isSettled(record, record.commit())) {
@@ -57,7 +57,7 @@ public final class OwnChanges {
         if (!entry.isReceived() || delivery.answersForAllAuthors()) {
             return true;
         }
-        // Until a restored store's inherited commits are delivered, any event may be one of its former actors.
+        // Until a restored store's inherited commits are delivered, any event may be from one of its former actors.
         long commit = Math.max(newestOwnCommit(record, entry), inheritedUpTo());
         return commit > 0 && !delivery.isSettled(record, commit);
     }
@@ -86,7 +86,9 @@ public final class OwnChanges {
         return true;
     }
 
-    /** The version that a remote peer must have for this store's changes of a document or copy to be delivered. */
+    /**
+     * Returns the version that a remote peer must have for this store's changes of a document or copy to be delivered.
+     */
     public VersionVector versionToDeliver(Record record) {
         VersionVector own = delivery.answersForAllAuthors() ? VersionVector.EMPTY : ownEntries(record);
         return own.isEmpty() ? record.vv() : own;
@@ -104,7 +106,7 @@ public final class OwnChanges {
         return own;
     }
 
-    /** Whether a stored document has an undelivered change that it got at or before this commit, whoever made it. */
+    /** Whether a stored document has an undelivered change by any author that arrived at or before this commit. */
     boolean hasUndeliveredUpTo(Record record, long commit) {
         if (record.commit() <= commit) {
             return true;
@@ -122,8 +124,9 @@ public final class OwnChanges {
     }
 
     /**
-     * The commit of this store's newest event in the document; 0 for none. An overwritten event counts too, because the
-     * remote peer that has overwritten it may never deliver its change. Seeding an INITIAL document is no such event.
+     * Returns the commit of this store's newest event in the document; 0 for none. An overwritten event counts too,
+     * because the remote peer that has overwritten it may never deliver its change. Seeding an INITIAL document is no
+     * such event.
      */
     private long newestOwnCommit(Record record, ChangeValue entry) {
         if (ownEntries(record).isEmpty()) {
@@ -133,8 +136,8 @@ public final class OwnChanges {
     }
 
     /**
-     * For an entry without that commit, such as one of an earlier release: the document knows it of the events that
-     * still have an effect.
+     * Estimates that commit for an entry that lacks it, such as one of an earlier release. The document records it only
+     * for events that still have an effect.
      */
     private long newestLiveOwnCommit(Record record) {
         Document document = record.document();

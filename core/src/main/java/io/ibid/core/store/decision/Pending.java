@@ -15,23 +15,23 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One document as a transaction has left it so far: kept as it would be stored, because a transaction may write many
- * documents and most of them only once. Belongs to its transaction. Mutable.
+ * The state of one document within a transaction. It is kept in its encoded form, because a transaction may write many
+ * documents, most of them only once. Mutable, and confined to its transaction.
  */
 final class Pending {
 
     final DocumentKey key;
 
-    /** What the store has of it; null for nothing. */
+    /** The stored record; null if there is none. */
     final @Nullable Record base;
 
-    /** What its last eviction has left; null for nothing. */
+    /** The entry of the document's last eviction; null if there is none. */
     final @Nullable Eviction eviction;
 
-    /** The savepoint since which its earlier state need not be noted again. */
+    /** The last savepoint for which the document has an undo record. */
     int savepoint;
 
-    /** Whether the transaction has flushed an earlier state of it. */
+    /** Whether the transaction has flushed an earlier state of the document. */
     boolean wasFlushed;
 
     private Change.@Nullable Evict evicted;
@@ -46,14 +46,14 @@ final class Pending {
         this.eviction = eviction;
     }
 
-    /** A document that the transaction has not touched. */
+    /** Loads a document that the transaction has not touched. */
     static Pending load(Image image, DocumentKey key) {
         int collection = image.collection(key.collection());
         return new Pending(
                 key, collection == 0 ? null : image.record(collection, key), image.eviction(collection, key.id()));
     }
 
-    /** Takes over a state that was flushed. */
+    /** Restores a state that was flushed. */
     void restore(int since, Change.@Nullable Evict how, @Nullable Dot event, @Nullable Encoded now, boolean isNew) {
         wasFlushed = true;
         savepoint = since;
@@ -63,7 +63,7 @@ final class Pending {
         changed = isNew;
     }
 
-    /** An independent copy of the present state. */
+    /** Returns an independent copy of the present state. */
     Pending copy() {
         Pending copy = new Pending(key, base, eviction);
         copy.savepoint = savepoint;
@@ -76,7 +76,7 @@ final class Pending {
         return copy;
     }
 
-    /** The document with what the transaction has written; the caller's own. */
+    /** Returns a new copy of the document, with the transaction's writes. */
     Document document(Image image) {
         Encoded now = encoded;
         if (now != null) {
@@ -85,7 +85,9 @@ final class Pending {
         return base == null || evicted != null ? new Document() : base.document();
     }
 
-    /** The vector before the transaction; empty when it has forgotten the document. */
+    /**
+     * Returns the version vector before the transaction, which is empty if the transaction has evicted the document.
+     */
     VersionVector before() {
         VersionVector known = before;
         if (known == null) {
@@ -95,7 +97,7 @@ final class Pending {
         return known;
     }
 
-    /** The event under which the transaction writes this document; null before it does. */
+    /** Returns the event under which the transaction writes this document, or null before its first write. */
     @Nullable
     Dot dot() {
         return dot;
@@ -105,13 +107,13 @@ final class Pending {
         dot = event;
     }
 
-    /** What a statement has left. */
+    /** Records the result of a statement. */
     void wrote(Encoded now, VersionVector vv) {
         changed = !vv.equals(before());
         encoded = now;
     }
 
-    /** Forgets the document, and all that the transaction has written in it. */
+    /** Evicts the document, and discards the transaction's writes to it. */
     void evict(Change.@Nullable Evict how) {
         evicted = how;
         dot = null;
@@ -120,7 +122,7 @@ final class Pending {
         changed = false;
     }
 
-    /** Set when the transaction has forgotten {@link #base}. */
+    /** Returns the eviction of {@link #base} by this transaction, or null if there is none. */
     Change.@Nullable Evict evicted() {
         return evicted;
     }
@@ -129,7 +131,7 @@ final class Pending {
         return changed;
     }
 
-    /** The document as it would be stored; null when it has not been written. */
+    /** Returns the document as it would be stored, or null if it has not been written. */
     @Nullable
     Encoded encoded() {
         return encoded;
@@ -141,7 +143,7 @@ final class Pending {
                 + (retained == null ? 0 : retained.encoded().body().length);
     }
 
-    /** The document as readers inside the transaction find it; null for nothing. */
+    /** Returns the document as readers inside the transaction see it, or null if it is absent. */
     @Nullable
     Record record(Image image) {
         Encoded now = encoded;
@@ -151,12 +153,12 @@ final class Pending {
         return evicted == null ? base : null;
     }
 
-    /** The document's stub, apart from what the transaction has written. */
+    /** Returns the document's stub, apart from what the transaction has written. */
     Stub stub() {
         return evicted == null ? Eviction.stubOf(eviction) : evicted.stub();
     }
 
-    /** The document's stub with what the transaction has written. */
+    /** Returns the document's stub with what the transaction has written. */
     Stub stubAfterWrite(Author epochAuthor) {
         return dot == null ? stub() : stub().afterWrite(before(), epochAuthor);
     }

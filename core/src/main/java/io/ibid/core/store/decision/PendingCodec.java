@@ -14,8 +14,8 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Pending} as bytes, for a {@link PendingStorage}: all but what the store has of the document, which is looked
- * up again. Stateless.
+ * Encodes a {@link Pending} for a {@link PendingStorage}. The document's stored state is left out, and looked up again
+ * on decoding. Stateless.
  */
 final class PendingCodec {
 
@@ -66,7 +66,7 @@ final class PendingCodec {
         out.blob(encoded.body());
     }
 
-    /** @param image what the transaction has begun on */
+    /** @param image the state on which the transaction has begun */
     static Pending decode(Image image, DocumentKey key, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int flags = in.u8();
@@ -84,7 +84,7 @@ final class PendingCodec {
         return pending;
     }
 
-    /** What {@link Pending#record} would return, without reading the stored record where that is not needed. */
+    /** Returns the same as {@link Pending#record}, but reads the stored record only if that is needed. */
     static @Nullable Record record(Image image, DocumentKey key, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         return (in.u8() & ENCODED) == 0 ? decode(image, key, bytes).record(image) : image.pending(key, encoded(in));

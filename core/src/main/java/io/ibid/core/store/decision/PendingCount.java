@@ -5,7 +5,8 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By how much a transaction has changed the number of a collection's visible documents. Confined like its transaction.
+ * Counts by how much a transaction has changed the number of a collection's visible documents. Confined like its
+ * transaction.
  */
 final class PendingCount implements PendingTable.View {
 

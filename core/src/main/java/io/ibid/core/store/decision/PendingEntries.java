@@ -74,7 +74,7 @@ final class PendingEntries implements PendingTable.View {
         }
     }
 
-    /** The key of the document's entry; null when it has none. */
+    /** Returns the key of the document's entry, or null if it has none. */
     private byte @Nullable [] entry(@Nullable Pending pending) {
         Record record = pending == null ? null : pending.record(image);
         if (record == null || !record.isVisible(hideHusks)) {
@@ -86,8 +86,8 @@ final class PendingEntries implements PendingTable.View {
     }
 
     /**
-     * A span of the index as the transaction sees it now: these entries, and the stored ones of the documents that it
-     * has not written.
+     * Returns a span of the index as the transaction sees it: these entries, merged with the stored entries of the
+     * documents that it has not written.
      */
     FoundRows mergedWith(SnapshotSource base, Span span, boolean reverse, WorkLimits limits) {
         SkippedEntries skipped = reverse ? skippedBackwards : skippedForwards;
@@ -139,7 +139,7 @@ final class PendingEntries implements PendingTable.View {
         private final Consumer<byte[]> skipped;
         private boolean hasFoundRow;
 
-        /** @param skipped is given the keys of the entries that are skipped before the first row */
+        /** @param skipped receives the keys of the entries that are skipped before the first row */
         Unwritten(FoundRows stored, Snapshot written, Consumer<byte[]> skipped) {
             this.skipped = skipped;
             this.stored = stored;

@@ -9,11 +9,12 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents in a range of ids that a transaction has touched, as they were when the scan was opened. One thread.
+ * Scans the documents in a range of ids that a transaction has touched, as they were when the scan was opened. Confined
+ * to one thread.
  */
 final class PendingScan implements AutoCloseable {
 
-    /** @param record what the transaction has made of the document; null: it is gone */
+    /** @param record the document as the transaction sees it; null if it is absent */
     record Written(DocumentKey key, @Nullable Record record) {}
 
     private final PendingStorage storage;
@@ -30,7 +31,7 @@ final class PendingScan implements AutoCloseable {
         this.cursor = snapshot.scan(range.from(prefix), range.to(prefix), reverse);
     }
 
-    /** The next document, or null at the end. */
+    /** Returns the next document, or null at the end. */
     @Nullable
     Written next() {
         if (!cursor.next()) {

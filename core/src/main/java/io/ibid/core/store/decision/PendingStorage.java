@@ -27,14 +27,14 @@ final class PendingStorage {
 
     private final @Nullable Spill spill;
     private final byte[] prefix;
-    /** Null once the content is on disk. */
+    /** Null once the data is on disk. */
     private @Nullable MemoryStorage memory = new MemoryStorage();
-    /** All that was written to {@link #memory}, overwritten or not. */
+    /** The bytes written to {@link #memory}, including overwritten ones. */
     private long memoryBytes;
 
     private Batch buffer = new Batch();
 
-    /** @param spill null: everything stays in memory */
+    /** @param spill null keeps everything in memory */
     PendingStorage(@Nullable Spill spill) {
         this.spill = spill;
         this.prefix = spill == null ? new byte[0] : spill.newPrefix();
@@ -42,12 +42,12 @@ final class PendingStorage {
 
     // ---- keys
 
-    /** The prefix of all documents. */
+    /** Returns the prefix of all documents. */
     byte[] documents() {
         return start(DOCUMENTS, 0).toByteArray();
     }
 
-    /** The prefix of a collection's documents; the ordered id follows it. */
+    /** Returns the prefix of a collection's documents; the ordered id follows it. */
     byte[] documents(String collection) {
         return start(DOCUMENTS, 0).text(collection).toByteArray();
     }
@@ -56,19 +56,19 @@ final class PendingStorage {
         return append(start(DOCUMENTS, 0), document);
     }
 
-    /** The document that a {@link #key} or an {@link #undo} key names. */
+    /** Returns the document that a {@link #key} or an {@link #undo} key names. */
     DocumentKey document(byte[] key) {
         ByteReader in = new ByteReader(key, prefix.length + 1, key.length);
         in.varint();
         return new DocumentKey(in.text(), DocumentId.readOrderedKey(in));
     }
 
-    /** The key of an index entry in one of the transaction's views. */
+    /** Returns the key of an index entry in one of the transaction's views. */
     byte[] entry(int view, byte[] wholeKey) {
         return start(ENTRIES, view).bytes(wholeKey).toByteArray();
     }
 
-    /** The prefix of a savepoint's undo records. */
+    /** Returns the prefix of a savepoint's undo records. */
     byte[] undos(int savepoint) {
         return start(UNDOS, savepoint).toByteArray();
     }
@@ -122,7 +122,7 @@ final class PendingStorage {
         }
     }
 
-    /** Snapshots that are open stay valid. Idempotent. */
+    /** Moves the data from memory to the spill. Open snapshots stay valid. Idempotent. */
     void moveToDisk() {
         MemoryStorage moved = memory;
         if (moved == null) {
@@ -158,7 +158,7 @@ final class PendingStorage {
         }
     }
 
-    /** A snapshot that the caller closes. */
+    /** Returns a snapshot that the caller closes. */
     Snapshot snapshot() {
         return memory == null ? disk().open() : memory.snapshot();
     }

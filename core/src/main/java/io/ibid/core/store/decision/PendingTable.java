@@ -19,29 +19,32 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Two levels.</b> A write only changes an object in a hash map, and most transactions need no more. The map is
  * flushed to a {@link PendingStorage} when it grows too large, and before a scan, which needs an order and a snapshot.
- * A flush costs as much as was written since the last one, and also brings the {@linkplain View views} up to date. So
- * no statement pays for all statements before it.
+ * A flush costs as much as was written since the last one, and also brings the {@linkplain View views} up to date. So a
+ * statement's cost does not grow with the number of earlier statements.
  *
  * <p><b>Undo.</b> The first write of a document after a savepoint records its earlier state. These records are flushed
  * with the documents, and dropped at the next savepoint.
  */
 final class PendingTable {
 
-    /** About what a document takes in the map, besides its records. */
+    /** The approximate size of a document in the map, without its records. */
     private static final int ENTRY_BYTES = 400;
 
     /** The undo record of a document that the transaction had not touched. */
     private static final byte[] UNTOUCHED = {};
 
-    /** Something that is derived from the flushed documents of one collection. */
+    /** Data that is derived from the flushed documents of one collection. */
     interface View {
         String collection();
 
-        /** One document has changed; null stands for a document that the transaction has not touched. */
+        /**
+         * Updates the view for a change of one document. Null stands for a document that the transaction has not
+         * touched.
+         */
         void replace(@Nullable Pending before, @Nullable Pending after);
     }
 
-    /** @param before null: the transaction had not touched the document */
+    /** @param before null if the transaction had not touched the document */
     private record Undo(DocumentKey key, @Nullable Pending before) {}
 
     private final Image image;
@@ -51,23 +54,23 @@ final class PendingTable {
     private final List<Undo> undos = new ArrayList<>();
     private final List<View> views = new ArrayList<>();
     private @Nullable PendingStorage storage;
-    /** What the documents that are not on disk take as objects, with their stored records and undo records. */
+    /** The heap size of the documents that are not on disk, with their stored records and undo records. */
     private long memoryBytes;
     /** The number of the last savepoint; 0 before the first, when no undo records are made. */
     private int savepoint;
 
     private long flushedUndos;
-    /** What has interrupted a write to the storage, and left its content unknown. */
+    /** The failure that has interrupted a write to the storage, whose state is unknown since. */
     private @Nullable Throwable failure;
 
-    /** @param spill null: everything stays in memory */
+    /** @param spill null keeps everything in memory */
     PendingTable(Image image, @Nullable Spill spill) {
         this.image = image;
         this.spill = spill;
     }
 
     /**
-     * What the transaction has of a document; null when it has not touched it. Call {@link #note} before changing it.
+     * Returns the transaction's state of a document, or null if it is untouched. Call {@link #note} before changing it.
      */
     @Nullable
     Pending get(DocumentKey key) {
@@ -80,7 +83,7 @@ final class PendingTable {
         return bytes == null ? null : PendingCodec.decode(image, key, bytes);
     }
 
-    /** False when the transaction has certainly written nothing in the collection. */
+    /** Returns false if the transaction has certainly written nothing in the collection. */
     boolean touches(String collection) {
         return collections.contains(collection);
     }
@@ -99,7 +102,7 @@ final class PendingTable {
         }
     }
 
-    /** A statement is done with a document, and has encoded so many bytes for it. */
+    /** Counts the bytes that a statement has encoded for a document, and spills to disk if memory is exhausted. */
     void written(int bytes) {
         memoryBytes += bytes;
         if (spill != null && spill.isDue(memoryBytes)) {
@@ -140,7 +143,7 @@ final class PendingTable {
 
     // ---- the storage
 
-    /** Moves everything from the map to the storage, and returns that. */
+    /** Moves everything from the map to the storage, and returns the storage. */
     PendingStorage flush() {
         PendingStorage table = storage();
         update(() -> {
@@ -221,7 +224,7 @@ final class PendingTable {
     // ---- the end
 
     /**
-     * Ends the writes. Returns the storage with all documents; null when nothing was ever flushed, and {@link #kept}
+     * Ends the writes. Returns the storage with all documents, or null if nothing was ever flushed; {@link #kept} then
      * has them.
      */
     @Nullable
@@ -231,7 +234,7 @@ final class PendingTable {
         return storage == null ? null : flush();
     }
 
-    /** The documents in the map, in the order in which they were first touched. */
+    /** Returns the documents in the map, in the order in which they were first touched. */
     Collection<Pending> kept() {
         return Collections.unmodifiableCollection(kept.values());
     }

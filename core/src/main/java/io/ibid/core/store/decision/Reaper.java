@@ -22,21 +22,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scan for what the store may purge: tombstones whose time is over, evictions that every remote peer was told of,
- * old parts of the commit chain. It goes in steps, each a change of its own, so that writers come between; call
- * {@link #step} until {@link #isDone}.
+ * One scan for data that the store may purge: expired tombstones, evictions that were reported to every remote peer,
+ * and old parts of the commit chain. The scan runs in steps, each a change of its own, so that other writers run in
+ * between. Call {@link #step} until {@link #isDone}.
  *
- * <p>Why a tombstone may go at all, and what keeps it: docs/internals/storage.md, "Purging". Holder of the write lock.
+ * <p>docs/internals/storage.md, "Purging", explains when a tombstone may be purged. Requires the write lock.
  */
 public final class Reaper {
 
     /**
-     * What may be purged.
+     * The settings of a purge.
      *
-     * @param tombstoneTtlMs how long a tombstone is kept, counted from the DELETE; negative: for ever
+     * @param tombstoneTtlMs how long a tombstone is kept, counted from the DELETE; a negative value keeps it for ever
      * @param batchSize how many entries one step handles
-     * @param chainCommitsKept of how many of the newest commits the chain is kept; older resume tokens cannot be
-     *     checked
+     * @param chainCommitsKept how many of the newest commits the chain keeps; older resume tokens cannot be checked
      */
     public record Rule(long tombstoneTtlMs, int batchSize, long chainCommitsKept) {
         public Rule {
@@ -46,10 +45,10 @@ public final class Reaper {
         }
     }
 
-    /** Whether all who must hear of a deletion have heard of it. */
+    /** Decides whether a deletion has reached all remote peers that need it. */
     @FunctionalInterface
     public interface Guard {
-        /** @param commit the commit of the tombstone here */
+        /** @param commit the tombstone's commit in this store */
         boolean mayForget(DocumentKey key, long commit);
     }
 
@@ -63,7 +62,7 @@ public final class Reaper {
     private long reaped;
     private List<DocumentKey> lastPurged = List.of();
 
-    /** @param toldUpTo our own commit up to which the remote peer of a token was told of evictions */
+    /** @param toldUpTo returns this store's commit up to which evictions were reported to the remote peer of a token */
     public Reaper(Rule rule, ToLongFunction<Token> toldUpTo) {
         this.rule = rule;
         this.toldUpTo = toldUpTo;
@@ -74,17 +73,17 @@ public final class Reaper {
         return nextTombstone == null && nextEviction == null && nextPurgeRecord == null;
     }
 
-    /** How many tombstones it has purged so far. */
+    /** Returns the number of tombstones purged so far. */
     public long reaped() {
         return reaped;
     }
 
-    /** The tombstones that the last step purges. */
+    /** Returns the tombstones that the last step purges. */
     public List<DocumentKey> lastPurged() {
         return lastPurged;
     }
 
-    /** The next part. */
+    /** Decides the next step. */
     public Change step(Head head, Guard guard) {
         Image image = head.image();
         Epochs epochs = new Epochs(head, image.identity().epoch());
@@ -116,7 +115,7 @@ public final class Reaper {
                         head.effects(epochs.epoch));
     }
 
-    /** Gives where the next step continues; null at the end. */
+    /** Collects expired tombstones. Returns the key at which the next step resumes, or null at the end. */
     private byte @Nullable [] expired(
             Head head, Guard guard, byte[] from, Epochs epochs, List<Change.Evict> tombstones) {
         Image image = head.image();
@@ -194,7 +193,7 @@ public final class Reaper {
         return null;
     }
 
-    /** Counts the stubs that this step leaves; with too many of them the store continues under a new actor. */
+    /** Counts the stubs that this step leaves. If there are too many, the store continues under a new actor. */
     private static final class Epochs {
         private final Head head;
         private long epoch;

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites documents and retained copies that this store wrote while its clock was ahead, with times of the corrected
- * clock ({@link Redating}). The caller vouches that no other store has the misdated events. Documents with future
+ * clock ({@link Redating}). The caller guarantees that no other store has the misdated events. Documents with future
  * events of other stores are left alone.
  *
- * <p>One use; confined to the holder of the write lock.
+ * <p>Used once; confined to the holder of the write lock.
  */
 public final class RedatingDecision {
     private final Head head;
@@ -49,11 +49,10 @@ public final class RedatingDecision {
     }
 
     /**
-     * Rewrites as many of the documents as one commit should hold, and removes those that it has looked at from the
-     * map.
+     * Rewrites as many of the documents as one commit should hold, and removes the examined ones from the map.
      *
-     * @param documents each with the greatest time that another store has of it; events up to that time stay as they
-     *     are
+     * @param documents for each document, the greatest time that another store has of it; events up to that time stay
+     *     as they are
      */
     public static Change decide(Head head, SortedMap<DocumentKey, Long> documents) {
         return new RedatingDecision(head).decide(documents);
@@ -89,8 +88,8 @@ public final class RedatingDecision {
             return bytes;
         }
         Redating redating = Redating.of(versions.stream().map(Record::document).toList(), presentHlc);
-        // The old times count as forgotten events, so the next write takes a new author. It then survives even a copy
-        // with the old times.
+        // The old times count as evicted events, so the next write takes a new author. That write then survives even a
+        // merge with a copy that has the old times.
         Stub left = stub.afterForgetting(vv, head.author(image.identity().epoch()), head.opening())
                 .withCopy(null);
         Change.Evict evict = new Change.Evict(
@@ -109,7 +108,7 @@ public final class RedatingDecision {
         return new Edited(key, image, before, writer.encode(after, Arrivals.PENDING, hlc));
     }
 
-    /** The greatest time of another store's event, or {@code earliestHlc} if that is greater. */
+    /** Returns the greatest time of another store's event, or {@code earliestHlc} if that is greater. */
     private long afterOtherStores(VersionVector vv, Stub stub, long earliestHlc) {
         Author last = stub.lastAuthor(head.author(image.identity().epoch()));
         long greatest = earliestHlc;

@@ -15,11 +15,11 @@ import java.util.List;
 /**
  * Turns the copies of the {@link DeliveredEvictions} that a server may have lost into retained copies, which sync
  * delivers again. The others stay in doubt: those without a copy, and those that the present login may not send. A
- * server with another store than last time may have lost all. One commit records both, so a crash cannot separate them.
- * One use; read its results after it is decided.
+ * server whose store id has changed may have lost all of them. One commit records the copies and the doubts, so a crash
+ * cannot separate them. Used once; read its results after it is decided.
  */
 public final class RedeliveryDecision implements Decision {
-    /** For a server that shows no sign of a rollback. */
+    /** The value of {@code intactUpTo} for a server that shows no sign of a rollback. */
     public static final long ALL_COMMITS = Long.MAX_VALUE;
 
     private final byte[] server;
@@ -38,12 +38,12 @@ public final class RedeliveryDecision implements Decision {
         this.delivery = delivery;
     }
 
-    /** How many documents the server was found to have possibly lost. */
+    /** Returns the number of documents that the server may have lost. */
     public long suspected() {
         return suspected;
     }
 
-    /** How many copies are delivered again. */
+    /** Returns the number of copies that are delivered again. */
     public int redelivered() {
         return redelivered.size();
     }
@@ -85,7 +85,7 @@ public final class RedeliveryDecision implements Decision {
         return suspected > 0 ? head.localState(puts) : head.beside(puts);
     }
 
-    /** Sync sends a document that has come back like any other. */
+    /** Whether the document is stored again, so that sync sends it like any other. */
     private static boolean isStored(Head head, DeliveredEviction entry) {
         Record record = head.record(entry.key());
         return record != null && entry.version().isAtMost(record.vv());

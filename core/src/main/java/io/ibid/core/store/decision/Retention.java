@@ -3,7 +3,7 @@ package io.ibid.core.store.decision;
 /**
  * Which evicted documents are retained until a remote peer has their changes.
  *
- * @param documentsMax {@code evict_unsynced_documents_max}: an eviction that would retain more is refused; 0 retains
+ * @param documentsMax {@code evict_unsynced_documents_max}: an eviction that would retain more is rejected; 0 retains
  *     nothing
  */
 public record Retention(long documentsMax, DeliveryStatus delivery) {

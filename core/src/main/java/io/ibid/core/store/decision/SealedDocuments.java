@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the documents of a transaction that is over into changes. Holder of the write lock. */
+/** Turns the documents of a sealed transaction into changes. Requires the write lock. */
 final class SealedDocuments {
 
     private final Image image;
@@ -39,8 +39,8 @@ final class SealedDocuments {
     }
 
     /**
-     * The changes. Those of a transaction that has spilled are read from disk a few at a time, so that they are never
-     * in memory together; they can be iterated until the next change is written or the next transaction spills.
+     * Returns the changes. If the transaction has spilled, they are read from disk a few at a time, so that they are
+     * never in memory together. They can be iterated until the next change is written or the next transaction spills.
      *
      * @param hlc the time of the transaction
      */
@@ -86,7 +86,7 @@ final class SealedDocuments {
         };
     }
 
-    /** Null: there is nothing to do. */
+    /** Returns null if the document is neither written nor evicted. */
     private Change.@Nullable DocumentChange change(Pending pending) {
         return pending.isChanged() ? write(pending) : pending.evicted();
     }
@@ -101,7 +101,7 @@ final class SealedDocuments {
         Change.Event event = () -> record.document().extract(new Known.ByVector(before));
         if (encoded.removals() > 0 || encoded.isTombstone()) {
             Document document = record.document();
-            // Removals that are due are forgotten behind the event, not in it.
+            // Removals that are due are purged from the stored document, but stay in the event.
             Removals.forget(document, document.vv().maxHlc());
             // A tombstone's age depends on the final time of the transaction.
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
@@ -133,7 +133,8 @@ final class SealedDocuments {
                 return looked.get(at++);
             }
 
-            // No snapshot stays open between two calls, because nobody tells when the scan is given up.
+            // Reads the next few changes. No snapshot stays open between two calls, because a caller may abandon the
+            // iterator.
             private void look() {
                 looked.clear();
                 at = 0;

@@ -11,8 +11,8 @@ import io.ibid.core.threshold.RelayThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link UnitDecision} that judges entries with a server's signature. One use; confined to the holder of
- * the write lock.
+ * The part of a {@link UnitDecision} that checks entries with a server's signature. Used once; confined to the holder
+ * of the write lock.
  */
 final class SignedEntries {
     private final Head head;
@@ -49,7 +49,10 @@ final class SignedEntries {
         return entry.delta().isDigest();
     }
 
-    /** A check takes up to a millisecond of the write lock, so a sender cannot have any number of them fail. */
+    /**
+     * Verifies a signature. That holds the write lock for up to a millisecond, so the failed verifications of one unit
+     * are limited.
+     */
     private boolean isGenuine(Staged entry, Delta form, VersionSignature signature) {
         boolean isGenuine = !RelayThreshold.UNIT_INVALID_SIGNATURES.isReachedBy(invalidSignatures)
                 && reception.isSigned(entry.key(), form, signature);

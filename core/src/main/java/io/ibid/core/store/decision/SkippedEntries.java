@@ -21,7 +21,7 @@ final class SkippedEntries {
         this.reverse = reverse;
     }
 
-    /** The range without the entries at its start that are known to be skipped. */
+    /** Returns the range without the entries at its start that are known to be skipped. */
     SpanRange narrow(SpanRange range) {
         if (reverse) {
             return range.contains(from) && Arrays.compareUnsigned(range.wholeTo(), to) <= 0
@@ -33,7 +33,10 @@ final class SkippedEntries {
                 : range;
     }
 
-    /** A scan of the range has skipped all entries up to the one with this key, which has no cut value. */
+    /**
+     * Records that a scan of the range has skipped all entries up to the one with this key, whose values are not
+     * truncated.
+     */
     void skipped(SpanRange range, byte[] key) {
         from = reverse ? key : range.wholeFrom();
         to = reverse ? range.wholeTo() : key;

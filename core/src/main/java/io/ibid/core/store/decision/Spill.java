@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 
 /**
  * The table of the scratch storage into which a transaction moves its writes when they outgrow memory. One transaction
- * uses it at a time, and what that leaves behind is void once it is over. Holder of the write lock.
+ * uses it at a time, and its data is garbage once that transaction has ended. Guarded by the write lock.
  */
 public final class Spill implements AutoCloseable {
 
@@ -39,12 +39,15 @@ public final class Spill implements AutoCloseable {
         return memory.bytesMax();
     }
 
-    /** Whether a transaction may not keep this much in memory. */
+    /** Whether a transaction of this size must spill, because it may not stay in memory. */
     boolean isDue(long bytes) {
         return StoreThreshold.PENDING_WRITE_BYTES.isExceededBy(bytes) || !memory.holds(bytes);
     }
 
-    /** A key prefix for one transaction, so that its scans do not step over the deletion markers of earlier ones. */
+    /**
+     * Returns a key prefix for one transaction, so that its scans do not step over the deletion markers of earlier
+     * ones.
+     */
     byte[] newPrefix() {
         return new ByteWriter(9).u8(TABLE).fixed64(transactions++).toByteArray();
     }
@@ -69,7 +72,7 @@ public final class Spill implements AutoCloseable {
         return current.get(key);
     }
 
-    /** A snapshot that the caller closes. */
+    /** Returns a snapshot that the caller closes. */
     Snapshot open() {
         return scratch.snapshot();
     }
@@ -114,7 +117,7 @@ public final class Spill implements AutoCloseable {
         }
     }
 
-    /** Releases what it holds of the scratch storage. */
+    /** Releases the snapshot of the scratch storage. */
     @Override
     public void close() {
         closeSnapshot();

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the statements of a transaction read: the head, with the transaction's own writes. Turn holder. */
+/**
+ * The data that a transaction's statements read: the head, with the transaction's own writes. Confined to the holder of
+ * the write lock.
+ */
 final class TransactionSource implements Source {
 
     private record TypedIndex(IndexShape index, Typing typing) {}
@@ -115,7 +118,9 @@ final class TransactionSource implements Source {
         return base.systemNames();
     }
 
-    /** Two sorted sequences as one; where both have a document, the transaction's counts. */
+    /**
+     * Merges the stored and the written documents in order. If both have a document, the transaction's version wins.
+     */
     private final class Merged implements Rows {
         private final DocumentScan stored;
         private final PendingScan written;

@@ -31,13 +31,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on a unit of another store: does every delta build on what is here or on deltas before it, is the document
- * wanted, is it new? Either all of it can be applied, or none of it, and the sender is told what to send again.
+ * Decides a unit from another store. For each delta it checks that the delta builds on stored writes or on earlier
+ * deltas, that the document is wanted, and that the delta is new. The unit is applied as a whole. Otherwise nothing is
+ * applied, and a {@link Need} lists the documents that the sender must send again.
  *
- * <p>A unit may be much larger than memory, so it is scanned, and per document only a hash is kept, to notice those
- * with several deltas; these are decided again afterwards, one at a time, with all that is known of them.
+ * <p>A unit may be much larger than memory, so it is scanned. Only a hash of each document is kept, to detect those
+ * with several deltas. These are decided again afterwards, one document at a time with all its deltas.
  *
- * <p>One use; confined to the holder of the write lock.
+ * <p>Used once; confined to the holder of the write lock.
  */
 final class UnitDecision {
     private static final int STORED_DOT_BYTES_MIN = 3;
@@ -106,7 +107,7 @@ final class UnitDecision {
         return new Need.Document(key, signed.needsWhole(staged, head.record(key)) ? VersionVector.EMPTY : head.vv(key));
     }
 
-    /** Decides on the first delta of each document, and notes the others. */
+    /** Decides the first delta of each document, and links the later ones to it. */
     private void walk(IncomingUnit.Deltas deltas) {
         SeenKeys<DocumentKey> seen = new SeenKeys<>(
                 earlier -> deltas.again(earlier).key(),
@@ -126,7 +127,9 @@ final class UnitDecision {
         }
     }
 
-    /** Refuses the delta if its sender may not write the document or its time is too far ahead. */
+    /**
+     * Rejects the delta if its sender may not write the document or its time is too far ahead. Returns whether it did.
+     */
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
@@ -144,14 +147,17 @@ final class UnitDecision {
         }
         VersionVector here = head.vv(key);
         if (HybridClock.milliseconds(vv.maxHlc()) <= HybridClock.milliseconds(here.maxHlc()) + 1) {
-            // The version here is as far ahead, so refusing would only keep it from being overwritten or deleted.
+            // The stored version is just as far ahead, so a rejection would only keep it from being overwritten or
+            // deleted.
             return false;
         }
         refuse(staged, here, new Refusals.Refused(Refusals.Reason.CLOCK, here.maxHlc(), head.acceptableFromMs(vv)));
         return true;
     }
 
-    /** The sender is told only when the refusal leaves this store without something that it wants. */
+    /**
+     * Records a rejection. It is reported to the sender only if it leaves this store without a change that it wants.
+     */
     private void refuse(IncomingUnit.Staged staged, VersionVector here, Refusals.Refused refused) {
         DocumentKey key = staged.key();
         boolean isNeedless = here.isEmpty()
@@ -165,7 +171,10 @@ final class UnitDecision {
         }
     }
 
-    /** A digest offers no change. A device asks with it whether changes that its login may not send have arrived. */
+    /**
+     * Counts a rejection, except that of a digest without permission. A digest offers no change: a device sends it to
+     * learn whether changes that its login may not send have arrived.
+     */
     private void count(IncomingUnit.Staged staged, Refusals.Refused refused) {
         if (refused.reason() != Refusals.Reason.PERMISSION || !staged.delta().isDigest()) {
             refusals.count(refused.reason(), staged.key());
@@ -210,19 +219,22 @@ final class UnitDecision {
 
     /**
      * A sender that may not write is not repaired: it may hold more than the signed version that it has sent, and would
-     * answer in kind.
+     * respond with a repair of its own.
      */
     private boolean needsRepair(DocumentKey key, VersionVector here, VersionVector sent) {
         return !here.isAtMost(sent) && unit.reception().admits(key);
     }
 
-    /** Decodes the record only if it is large enough to come near a bound. */
+    /**
+     * Whether the merged document stays within its bounds. Decodes the record only if it is large enough to come near a
+     * bound.
+     */
     private static boolean fits(Record record, VersionVector here, Delta delta) {
         return DocumentBounds.surelyFits(here.size(), record.sizeBytes() / STORED_DOT_BYTES_MIN, delta)
                 || DocumentBounds.fits(record.document(), delta);
     }
 
-    /** A document that is not here is joined with its retained copy, if there is one. */
+    /** As {@link #fits}, for an absent document, which is merged with its retained copy if there is one. */
     private boolean fitsAbsent(IncomingUnit.Staged staged) {
         Record copy = retained.toMerge(staged.key());
         if (copy != null) {
@@ -233,7 +245,7 @@ final class UnitDecision {
                 || DocumentBounds.fits(new Document(), staged.delta());
     }
 
-    /** Notes what is new, and whether it should have been here before. */
+    /** Tracks the new events, and counts the document as late if they should have arrived earlier. */
     private void follow(DocumentKey key, VersionVector before, VersionVector after) {
         news.add(after, believedUpTo);
         if (unit.reception().isSettled(key.collection()) && head.latest().isLate(before, after) && !wasEvicted(key)) {
@@ -251,7 +263,7 @@ final class UnitDecision {
         head.observe(vv);
     }
 
-    /** A document that is not here is taken when a subscription selects it as it would become. */
+    /** Whether a subscription selects an absent document, as it would be after the merge. */
     private boolean isWanted(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         if (!key.collection().equals(lastCollection)) {
@@ -275,8 +287,8 @@ final class UnitDecision {
     }
 
     /**
-     * Judges an evicted document together with its retained copy, whose changes may have taken it out of the
-     * subscription.
+     * Whether a subscription selects the document. An evicted one is first merged with its retained copy, whose changes
+     * may have taken it out of the subscription.
      */
     private boolean isSelected(DocumentKey key, Document incoming) {
         Record copy = retained.toMerge(key);
@@ -295,16 +307,16 @@ final class UnitDecision {
 
     // ---- documents with several deltas
 
-    /** One document, with the deltas up to here merged into it. */
+    /** One document, with its deltas so far merged into it. */
     private static final class Course {
         final @Nullable Record record;
         final VersionVector here;
         final Document document;
         final List<Integer> news = new ArrayList<>();
-        /** What deltas speak of that do not fit. One that comes later may bring it all the same. */
+        /** The versions of the deltas that could not be applied. A later delta may still bring these events. */
         VersionVector missing = VersionVector.EMPTY;
 
-        /** What the deltas bring that would take the document beyond a bound. A later deletion may cover it. */
+        /** The versions of the deltas that would take the document beyond a bound. A later deletion may cover them. */
         VersionVector refused = VersionVector.EMPTY;
 
         VersionVector last = VersionVector.EMPTY;
@@ -318,7 +330,7 @@ final class UnitDecision {
         }
     }
 
-    /** Decides again, and this time on all deltas of the document in their order. */
+    /** Decides a document again, this time with all its deltas in their order. */
     private void decideTogether(int[] chain, IncomingUnit.Deltas deltas) {
         List.of(needed, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
         DocumentKey key = deltas.again(chain[0]).key();

@@ -10,7 +10,7 @@ import io.ibid.core.value.Value;
 
 /**
  * Rejects an object of very many fields before it is written. Each field becomes a cell with its whole path, which
- * takes hundreds of bytes, so {@link DocumentSize} would see the document too late. One use.
+ * takes hundreds of bytes, so {@link DocumentSize} would see the document too late. Used once.
  */
 final class WideValue {
     /** An object with fewer fields is left to {@link DocumentSize}, which knows the exact size. */
@@ -26,7 +26,8 @@ final class WideValue {
     private WideValue() {}
 
     /**
-     * Throws {@code query/execution} if the field names alone exceed the hard limit, or the paths alone what can sync.
+     * Throws {@code query/execution} if the field names alone exceed the hard limit, or the paths alone are too large
+     * to sync.
      */
     static void check(Value value, Typing typing, WriteSettings settings) {
         if (!(value instanceof Value.Struct object)) {

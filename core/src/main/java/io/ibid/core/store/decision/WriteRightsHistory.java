@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The write permissions of all logins that a device has had. A document that none of them covers cannot have left the
- * device. Where the history is unknown or has grown too long, it covers everything. Immutable.
+ * device. If the history is unknown or has grown too long, it covers everything. Immutable.
  */
 public final class WriteRightsHistory {
 

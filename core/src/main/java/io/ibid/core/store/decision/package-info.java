@@ -1,14 +1,14 @@
 /**
- * Deciding what a commit will change.
+ * Decides what a commit will change.
  *
- * <p>{@link io.ibid.core.store.decision.Head} is the newest state and the clock. A
- * {@link io.ibid.core.store.decision.Transaction} decides on what statements write and reads with its own writes, which
- * may be more than memory holds; {@link io.ibid.core.store.decision.UnitDecision} on what a remote peer has sent,
- * {@link io.ibid.core.store.decision.Reaper} on what is old enough to be forgotten,
- * {@link io.ibid.core.store.decision.IndexWork} on the next step of building an index.
+ * <p>{@link io.ibid.core.store.decision.Head} has the newest state and the clock. A
+ * {@link io.ibid.core.store.decision.Transaction} collects the writes of statements, which may exceed memory, and reads
+ * them back. {@link io.ibid.core.store.decision.UnitDecision} decides which received changes to accept,
+ * {@link io.ibid.core.store.decision.Reaper} which data to purge, and {@link io.ibid.core.store.decision.IndexWork} the
+ * next step of building an index.
  *
- * <p>Called by the holder of the write lock only. Whatever is decided may still come to nothing, so nothing here
- * changes the store.
+ * <p>Only the holder of the write lock calls this package. A decided change may still fail, so nothing here changes the
+ * store.
  */
 @NullMarked
 package io.ibid.core.store.decision;

@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The ranges of commits that other users have made before and between a user's turns. That user's copies have no change
- * of these commits, and so hold none of them back.
+ * The ranges of commits that other users have made before and between a user's logins. That user's copies have no
+ * change from these commits, and so hold none of them back.
  *
- * @param bounds ascending: for each range the commit before it and its last one, which is missing while the user is
- *     away
+ * @param bounds in ascending order, for each range the commit before it and its last commit. The last bound is missing
+ *     while the user is away
  */
 public record Absences(List<Long> bounds) {
-    /** Older ranges are forgotten, so that their commits wait for the user's copies too. */
+    /** Older ranges are dropped, so that their commits wait for the user's copies too. */
     public static final int COUNT_MAX = 100;
 
-    /** Of a user who has not been here yet, or has left nothing. */
+    /** The absences of a user who has never logged in here, or has left no copies. */
     public static final Absences ALWAYS = new Absences(List.of(0L));
 
     private static final String NAMESPACE = "absences";
@@ -33,12 +33,12 @@ public record Absences(List<Long> bounds) {
         return LocalStateTable.put(NAMESPACE, Integer.toString(user), new Value.Array(stored));
     }
 
-    /** The user's copies get no change after this commit. */
+    /** Begins an absence: the user's copies get no change after this commit. */
     public Absences leaving(long commit) {
         return isAway() ? this : with(commit);
     }
 
-    /** The commits after this one are the user's. */
+    /** Ends an absence: the commits after this one are the user's. */
     public Absences returning(long commit) {
         return isAway() ? with(commit) : this;
     }

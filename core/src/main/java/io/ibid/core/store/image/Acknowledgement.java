@@ -7,15 +7,15 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What is known of a remote peer between its sessions. Per node and written lazily: losing the newest one costs nothing
- * but a stale row of {@code system:data_sync_info}. Immutable.
+ * The stored state of a remote peer between its sessions. Each node has its own, and writes it lazily: losing the
+ * newest one only leaves a stale row in {@code system:data_sync_info}. Immutable.
  *
  * @param peerKey the remote peer's device key, 33 bytes; owned by this record
  * @param storeId the store that acknowledged
- * @param isServer whether its role was server
- * @param commit our greatest commit that it acknowledged as durable
- * @param lastReceivedMs when the last unit with content from it was applied, milliseconds since 1970, 0 for never
- * @param lastMetMs when it was last heard of in a session, milliseconds since 1970, 0 when that is not known
+ * @param isServer whether the remote peer's role was server
+ * @param commit the greatest commit of this store that the remote peer acknowledged as durable
+ * @param lastReceivedMs when its last unit with changes was applied, in milliseconds since 1970; 0 for never
+ * @param lastMetMs when it was last seen in a session, in milliseconds since 1970; 0 if that is unknown
  * @param setAside the documents that do not sync with it, as sync encodes them; owned by this record
  */
 @SuppressWarnings("ArrayRecordComponent")
@@ -29,29 +29,32 @@ public record Acknowledgement(
         byte[] setAside) {
     private static final StoreId NO_STORE = new StoreId(0, 0);
 
-    /** What stays of servers whose rows are gone: that there was one. */
+    /** Returns the row that records that this store once had a server, after the servers' own rows have expired. */
     public static Acknowledgement formerServer() {
         return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0, new byte[0]);
     }
 
-    /** Whether this is {@link #formerServer}, and no remote peer. */
+    /** Whether this is the row of {@link #formerServer}, which stands for no actual remote peer. */
     public boolean isFormerServer() {
         return storeId.equals(NO_STORE);
     }
 
-    /** Removes the row of this remote peer. */
+    /** Returns the side put that removes this remote peer's row. */
     public static SidePut removal(byte[] peerKey) {
         return new SidePut(Keys.acknowledgement(peerKey), null);
     }
 
-    /** Stores the number of our last report of refusals to this remote peer; 0 removes it. */
+    /**
+     * Returns the side put that stores the number of the last report of rejections to this remote peer. The number 0
+     * removes it.
+     */
     public static SidePut refusalReport(byte[] peerKey, long report) {
         return new SidePut(
                 Keys.refusalReport(peerKey),
                 report == 0 ? null : new ByteWriter(10).varint(report).toByteArray());
     }
 
-    /** Reads what {@link #refusalReport} has stored; 0 for nothing. */
+    /** Returns the number that {@link #refusalReport} has stored, or 0 if there is none. */
     public static long lastRefusalReport(Image image, byte[] peerKey) {
         byte[] key = Keys.refusalReport(peerKey);
         byte[] value = image.snapshot().get(key);
@@ -66,7 +69,7 @@ public record Acknowledgement(
         return report;
     }
 
-    /** Writes this row with a change. */
+    /** Returns the side put that writes this row. */
     public SidePut put() {
         ByteWriter out = new ByteWriter(32);
         out.bytes(storeId.bytes())

@@ -14,12 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of the contents of attachments: for each its head, the hashes of its chunks, and the bytes
- * themselves when they are few. Written by changes of {@link SidePut}s; what is read here is the newest state, durable
- * or not, for readers of documents have no part in it. Any thread.
+ * The stored blobs of attachments. Each has a header, the hashes of its chunks and, if it is small, its bytes. The rows
+ * are written as {@link SidePut}s. Reads see the newest state, durable or not, because blobs are independent of the
+ * snapshots that documents are read from. Thread-safe.
  */
 public final class BlobTable {
-    /** Content up to this size is kept here, larger content in a file. */
+    /** A blob up to this size is kept in this table, and a larger one in a file. */
     public static final int CONTENT_BYTES_MAX = 256 << 10;
 
     private static final int ROOT_BYTES = 32;
@@ -31,10 +31,10 @@ public final class BlobTable {
     }
 
     /**
-     * What is known of one content. Owns its array.
+     * The header of one blob. Owns its array.
      *
-     * @param root the hash of the tree over its chunks
-     * @param isWhole whether all of it is here; else some of it was fetched
+     * @param root the root of the hash tree over the blob's chunks
+     * @param isWhole whether the whole blob is here; otherwise only a part was fetched
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Head(long length, byte[] root, boolean isWhole) {
@@ -61,7 +61,7 @@ public final class BlobTable {
         }
     }
 
-    /** A content by its id. */
+    /** A blob's id and header. */
     public record Entry(AttachmentId id, Head head) {}
 
     public @Nullable Head head(AttachmentId id) {
@@ -70,7 +70,7 @@ public final class BlobTable {
         return value == null ? null : Corruption.read(key, () -> Head.decode(new ByteReader(value)));
     }
 
-    /** Whether a state has all of a content. */
+    /** Whether a snapshot has the whole blob. */
     public static boolean isWhole(Snapshot snapshot, AttachmentId id) {
         Head head = head(snapshot, id);
         return head != null && head.isWhole();
@@ -82,7 +82,10 @@ public final class BlobTable {
         return value == null ? null : Corruption.read(key, () -> Head.decode(behindCommit(value)));
     }
 
-    /** The contents behind one of them, in the order of their ids, at most so many; null: from the first. */
+    /**
+     * Returns up to {@code max} blobs after the given one, in the order of their ids. A null id starts at the first
+     * blob.
+     */
     public List<Entry> heads(@Nullable AttachmentId after, int max) {
         try (Snapshot snapshot = storage.snapshot()) {
             return heads(snapshot, after, max);
@@ -109,17 +112,17 @@ public final class BlobTable {
         return entries;
     }
 
-    /** The hashes of a page of chunks, one behind the other. */
+    /** Returns the concatenated hashes of a page of chunks, or null. */
     public byte @Nullable [] leaves(AttachmentId id, int page) {
         return value(Keys.leaves(id, page));
     }
 
-    /** The bytes of a small content. */
+    /** Returns the bytes of a small blob, or null. */
     public byte @Nullable [] content(AttachmentId id) {
         return value(Keys.attachment(Keys.BLOB_CONTENT, id));
     }
 
-    /** Of a content that is not whole, a bit for each chunk that is in its file. */
+    /** Returns the bitmap of the chunks that a partial blob's file has, or null. */
     public byte @Nullable [] present(AttachmentId id) {
         return value(Keys.attachment(Keys.BLOB_PRESENT, id));
     }
@@ -130,7 +133,7 @@ public final class BlobTable {
         }
     }
 
-    /** Makes the bytes of small contents that were removed leave the storage's files. */
+    /** Erases the bytes of removed small blobs from the storage's files. */
     public void eraseRemovedContents() {
         storage.erase(List.of(Keys.attachments(Keys.BLOB_CONTENT)));
     }
@@ -169,14 +172,14 @@ public final class BlobTable {
         return new SidePut(Keys.attachment(Keys.BLOB_CONTENT, id), bytes);
     }
 
-    /** Null once it is whole. */
+    /** Returns the side put that stores the bitmap of a partial blob. Null removes it, once the blob is whole. */
     public static SidePut present(AttachmentId id, byte @Nullable [] bits) {
         return new SidePut(Keys.attachment(Keys.BLOB_PRESENT, id), bits);
     }
 
     /**
-     * Forgets a content whose bytes are lost, so that it can be fetched or uploaded again. The documents keep their
-     * tokens.
+     * Removes the rows of a blob whose bytes are lost, so that it can be fetched or uploaded again. The documents keep
+     * their tokens.
      */
     public static void forget(Snapshot snapshot, AttachmentId id, Batch batch) {
         for (byte kind :
@@ -190,7 +193,7 @@ public final class BlobTable {
         }
     }
 
-    /** Forgets a content with so many pages of hashes. */
+    /** Returns the side puts that remove a blob with the given number of pages of hashes. */
     public static List<SidePut> removal(AttachmentId id, int pages) {
         List<SidePut> puts = new ArrayList<>();
         puts.add(new SidePut(Keys.attachment(Keys.BLOB_HEAD, id), null));

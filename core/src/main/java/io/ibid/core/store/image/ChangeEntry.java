@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry of the change index: the newest change of one document. Immutable.
  *
- * @param commit the commit that made it
- * @param evicted true: the document was forgotten on this device, there is no record; false: it was written or deleted
- * @param origin the store whose unit brought it, if that store then had everything that we have of the document; null:
- *     changed here
+ * @param commit the commit that made the change
+ * @param evicted true if the document was evicted on this device and has no record, false if it was written or deleted
+ * @param origin the store whose unit brought the change, if that store then had every change of the document that this
+ *     one has; otherwise null
  */
 public record ChangeEntry(
         long commit,

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the change index of several collections as one, in the order of (commit, document). Costs one seek per
- * collection and then one step per entry, whatever else the store holds. Confined to one thread; to be closed before
- * the snapshot it reads.
+ * collection and then one step per entry, whatever else the store holds. Confined to one thread; close it before the
+ * snapshot that it reads.
  */
 public final class ChangeScan implements AutoCloseable {
 
@@ -58,8 +58,8 @@ public final class ChangeScan implements AutoCloseable {
     }
 
     /**
-     * Of the commit that the position stands in, collections below the document's are done and those above have not
-     * begun.
+     * Returns the key at which a collection's scan starts. Within the position's commit, the collections before the
+     * document's are done, and those after it have not begun.
      */
     private static byte[] start(String collection, int number, long afterCommit, @Nullable DocumentKey afterDocument) {
         if (afterDocument == null) {
@@ -79,7 +79,7 @@ public final class ChangeScan implements AutoCloseable {
         }
     }
 
-    /** The next entry, or null at the end. */
+    /** Returns the next entry, or null at the end. */
     public @Nullable ChangeEntry next() {
         Lane lane = lanes.poll();
         if (lane == null) {
@@ -97,7 +97,7 @@ public final class ChangeScan implements AutoCloseable {
         lanes.clear();
     }
 
-    /** One collection's part of the index, standing on an entry. */
+    /** A cursor on one collection's part of the index. */
     private static final class Lane {
         private final String collection;
         private final Cursor cursor;

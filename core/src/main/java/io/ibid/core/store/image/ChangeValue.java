@@ -34,14 +34,14 @@ public record ChangeValue(
     /** Added to the kind if {@link #ownCommit} is stored. */
     private static final int HAS_OWN_COMMIT = 4;
 
-    /** Of a local write. */
+    /** The value for a local write. */
     public static final ChangeValue LOCAL = new ChangeValue(false, 0);
 
     public ChangeValue(boolean evicted, int origin) {
         this(evicted, origin, false, 0, null);
     }
 
-    /** The entry of a stored document. */
+    /** Returns the entry of a stored document. */
     public static ChangeValue of(Image image, Record record) {
         byte[] key = Keys.change(image.collection(record.key().collection()), record.commit(), record.id());
         byte[] value = image.snapshot().get(key);
@@ -54,7 +54,8 @@ public record ChangeValue(
     }
 
     /**
-     * The commit of this store's last write of the document that has this entry; 0 for none. In doubt it is too high.
+     * Returns the commit of this store's last write of the document, or 0 if there is none. If that is uncertain, the
+     * result is too high.
      */
     public long lastOwnCommit(Record record) {
         return ownCommit > 0 || isReceived() ? ownCommit : record.commit();

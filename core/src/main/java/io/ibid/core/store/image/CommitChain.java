@@ -13,13 +13,14 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /**
- * The chain of hashes over all commits, {@code chain(n) = SHA-256(chain(previous) || n || hlc || opening)} cut to 16
- * bytes. Two stores with one id, one of them restored from a backup or copied, agree on the chain up to where they
- * parted and nowhere beyond: a resume token that carries four bytes of it shows whether its commit is one of ours.
+ * The hash chain over all commits: {@code chain(n) = SHA-256(chain(previous) || n || hlc || opening)}, truncated to 16
+ * bytes. Two stores with the same id, one of them restored from a backup or copied, agree on the chain up to the commit
+ * at which they diverged, and nowhere after it. So four bytes of the chain in a resume token show whether the token's
+ * commit belongs to this store's history.
  *
- * <p>Four bytes of every link are kept, in an entry each for the newest block of 1024 commits; the first commit of the
- * next block folds them into one value: the whole link at the block's end, a bit per commit that exists, four bytes for
- * each of those. Stateless.
+ * <p>The store keeps four bytes of every link. In the newest block of 1024 commits, each has an entry of its own. The
+ * first commit of the next block folds these entries into one value: the whole link at the block's end, a bitmap of the
+ * commits that exist, and four bytes for each of them. Stateless.
  */
 public final class CommitChain {
 
@@ -46,7 +47,7 @@ public final class CommitChain {
     }
 
     /**
-     * Adds the link of a commit, and folds the block before when it is the first one of its block.
+     * Adds the link of a commit, and folds the previous block if the commit begins a new one.
      *
      * @param snapshot the state before the commit
      * @param previous the commit before, 0 for none
@@ -88,7 +89,7 @@ public final class CommitChain {
         }
     }
 
-    /** The first commit that is not in a dropped block. */
+    /** Returns the first commit that is not in a dropped block. */
     public static long first(Snapshot snapshot, long headCommit) {
         long newest = headCommit / BLOCK;
         try (Cursor cursor = snapshot.scan(Keys.chainBlock(0), Keys.chainBlock(newest), false)) {
@@ -97,8 +98,8 @@ public final class CommitChain {
     }
 
     /**
-     * The first four bytes of a commit's link; empty when there is no such commit or its block was dropped. 0 for
-     * commit 0.
+     * Returns the first four bytes of a commit's link, or 0 for commit 0. The result is empty if there is no such
+     * commit or its block was dropped.
      */
     public static OptionalInt tail(Snapshot snapshot, long commit) {
         if (commit <= 0) {
@@ -129,7 +130,7 @@ public final class CommitChain {
         return (block[LINK_BYTES + place / 8] >> place % 8 & 1) != 0;
     }
 
-    /** Where the four bytes of a commit that is present stand in a block. */
+    /** Returns the offset in a block of the four bytes of a commit that is present. */
     public static int tailOffset(byte[] block, int place) {
         int before = 0;
         for (int i = 0; i < place / 8; i++) {

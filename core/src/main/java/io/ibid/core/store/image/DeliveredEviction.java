@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a store remembers of a document that it has changed, delivered to a server, and evicted. It first has a copy
- * with its attachments, then perhaps only the copy, and in the end only the version. Immutable.
+ * The record of a document that this store has changed, delivered to a server, and evicted. At first it has a copy with
+ * its attachments, later perhaps only the copy, and in the end only the version. Immutable.
  *
  * @param evictedAtMs the wall time of the last eviction
  * @param commit a server whose resume token has reached this commit has the changes
@@ -33,7 +33,7 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         return !copy.version.isEmpty();
     }
 
-    /** All delivered events. */
+    /** Returns all delivered events. */
     public VersionVector version() {
         return uncopied.join(copy.version);
     }
@@ -46,7 +46,7 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         return with(new Copy(copy.version, copy.documentBytes, List.of(), 0));
     }
 
-    /** Still remembers the copy's version. */
+    /** Drops the copy, but keeps its version. */
     public DeliveredEviction withoutCopy() {
         return new DeliveredEviction(key, evictedAtMs, commit, version(), Copy.NONE);
     }

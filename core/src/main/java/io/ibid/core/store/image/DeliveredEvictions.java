@@ -17,14 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain DeliveredEviction delivered evictions} of one snapshot. No statement and no session sees them. One is
- * <i>in doubt</i> from when a server may have lost it until it is sent again, or the server has answered for it.
- * Confined to one thread.
+ * The {@linkplain DeliveredEviction delivered evictions} of one snapshot. No statement and no session sees them. An
+ * entry is <i>in doubt</i> from the moment that a server may have lost it, until it is sent again or the server has
+ * responded about it. Confined to one thread.
  */
 public final class DeliveredEvictions {
     private final Image image;
 
-    /** @param bytes of the copies and their attachments */
+    /** @param bytes the size of the copies and their attachments */
     public record Totals(long documents, long bytes) {
         public static final Totals NONE = new Totals(0, 0);
 
@@ -56,7 +56,7 @@ public final class DeliveredEvictions {
         return read(key(DeliveredKeys.ENTRY, document), in -> DeliveredEviction.read(document, in));
     }
 
-    /** The whole document, or null if no copy is kept. */
+    /** Returns the whole document, or null if no copy is kept. */
     public @Nullable Delta copy(DocumentKey document) {
         return read(key(DeliveredKeys.COPY, document), DeltaCodec::read);
     }
@@ -65,7 +65,7 @@ public final class DeliveredEvictions {
         return image.snapshot().get(key(DeliveredKeys.IN_DOUBT, document)) != null;
     }
 
-    /** The store with which this server was last met; null if it never was. */
+    /** Returns the store id that this server had in the last session, or null if there was no session. */
     public @Nullable StoreId storeOf(byte[] server) {
         return read(DeliveredKeys.server(server), in -> StoreId.of(in.bytes(StoreId.LENGTH)));
     }
@@ -83,7 +83,7 @@ public final class DeliveredEvictions {
     /**
      * Visits the entries in doubt until the visitor returns false.
      *
-     * @param last the document before them; null to start with the first
+     * @param last the document after which to start; null starts at the first
      */
     public void forEachInDoubt(@Nullable DocumentKey last, Predicate<DeliveredEviction> visitor) {
         byte[] prefix = RetainedKeys.prefix(DeliveredKeys.IN_DOUBT);
@@ -131,7 +131,7 @@ public final class DeliveredEvictions {
         return new SidePut(DeliveredKeys.server(server), store.bytes());
     }
 
-    /** Changes entries, each at most once, and keeps their copies, references and totals in step. */
+    /** Changes entries, each at most once, and keeps their copies, references and totals consistent. */
     public final class Editor {
         private final Consumer<SidePut> output;
         private @Nullable Totals changed;
@@ -162,7 +162,7 @@ public final class DeliveredEvictions {
             changed = (changed == null ? totals() : changed).minus(before).plus(after);
         }
 
-        /** Writes the value for each content that only the first copy keeps. */
+        /** Writes the value for each blob that only the first copy keeps. */
         private void writeReferences(
                 DocumentKey document,
                 DeliveredEviction.Copy copy,

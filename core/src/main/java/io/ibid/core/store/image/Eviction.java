@@ -5,10 +5,11 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an evicted document leaves behind. Per node. Immutable.
+ * The entry that an evicted document leaves behind. Each node has its own. Immutable.
  *
- * @param commit when it was evicted, 0 once every sender was told. Kept when the document comes back: a sender that was
- *     away may have a newer version than the one that brought it back, and would take us to have it
+ * @param commit the commit of the eviction, or 0 once it was reported to every sender. It is kept when the document
+ *     comes back: an offline sender may have a newer version than the one that came back, and would assume that this
+ *     store has it
  * @param stub decides under which actor this store writes the document
  */
 public record Eviction(long commit, Stub stub) {
@@ -21,12 +22,12 @@ public record Eviction(long commit, Stub stub) {
         return new Eviction(in.varint(), Stub.read(in));
     }
 
-    /** The stub of a document that may have no entry. */
+    /** Returns the stub of an entry, or {@link Stub#NONE} if there is no entry. */
     public static Stub stubOf(@Nullable Eviction eviction) {
         return eviction == null ? Stub.NONE : eviction.stub;
     }
 
-    /** Whether nothing is left to remember. */
+    /** Whether the entry holds no information, and so need not be stored. */
     public boolean isVoid() {
         return commit == 0 && stub.isEmpty();
     }

@@ -17,7 +17,7 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change feed selects, and where its events go. Immutable.
+ * The documents that a change feed selects, and the destination of its events. Immutable.
  *
  * @param retentionBytes the size that its undelivered events may reach
  * @param sink opaque to the store; may hold secrets
@@ -32,8 +32,8 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         private final @Nullable SubscriptionQuery query;
 
         /**
-         * @param collection null: all collections of users
-         * @param condition DQL, as in a subscription; null: all documents
+         * @param collection null for all collections of users
+         * @param condition DQL, as in a subscription; null for all documents
          * @throws IbidException {@code validation/invalid} with the cause alone; the caller names the feed
          */
         public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) {
@@ -122,7 +122,7 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         }
     }
 
-    /** Leaves out the sink. */
+    /** Omits the sink, which may hold secrets. */
     @Override
     public String toString() {
         return "feed " + name;

@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 public record FeedEvent(long timeMs, byte[] key, byte[] json) {
 
-    /** What an event counts for besides its key and its JSON. No event is smaller. */
+    /** The bytes that an event counts in addition to its key and its JSON. No event is smaller. */
     public static final int OVERHEAD_BYTES = 64;
 
-    /** A document as events show it. */
+    /** Returns a document as events show it. */
     public static String valueOf(Record record) {
         StringBuilder json = new StringBuilder();
         record.row().appendJson(json);
         return json.toString();
     }
 
-    /** The event of a backfill: the document as it is, under the commit that last changed it. */
+    /** Returns the event of a backfill: the document as it is, under the commit that last changed it. */
     public static FeedEvent existing(Record record, long timeMs) {
         return changed(record.commit(), record.key(), null, valueOf(record), timeMs);
     }
@@ -52,7 +52,7 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
                         + change + "}}"));
     }
 
-    /** Tells the consumer that events up to this commit are missing. */
+    /** Returns the event which tells the consumer that events up to this commit are missing. */
     public static FeedEvent requeryRequired(long commit, long timeMs) {
         return new FeedEvent(
                 timeMs, new byte[0], utf8("{\"txnId\":" + commit + ",\"type\":\"requeryRequired\",\"documents\":[]}"));
@@ -66,13 +66,13 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
         return key.length == 0;
     }
 
-    /** Its {@code txnId}, with which the JSON begins. */
+    /** Returns the event's {@code txnId}, with which the JSON begins. */
     public long commit() {
         String start = new String(json, 0, Math.min(json.length, 32), StandardCharsets.US_ASCII);
         return Long.parseLong(start.substring(start.indexOf(':') + 1, start.indexOf(',')));
     }
 
-    /** What it counts for against a feed's retention. */
+    /** Returns the bytes that the event counts against a feed's retention. */
     public long sizeBytes() {
         return (long) OVERHEAD_BYTES + key.length + json.length;
     }

@@ -49,7 +49,7 @@ public record FeedSet(
     /**
      * Pending events in their order.
      *
-     * @param start the position of the first
+     * @param start the position of the first event
      */
     public record Events(Outbox.Position start, List<FeedEvent> events) {}
 
@@ -89,13 +89,14 @@ public record FeedSet(
                 || outboxes.values().stream().anyMatch(outbox -> outbox.garbageEvents() > 0);
     }
 
-    /** Empty for a feed that does not exist. */
+    /** Returns a feed's outbox, which is empty if the feed does not exist. */
     public Outbox outbox(int feed) {
         return outboxes.getOrDefault(feed, Outbox.EMPTY);
     }
 
     /**
-     * One batch of a feed's pending events from a position on, or from the oldest if those at the position are gone.
+     * Reads one batch of a feed's pending events, starting at a position, or at the oldest event if those at the
+     * position are gone.
      */
     public Events read(Snapshot snapshot, int feed, Outbox.Position from) {
         Outbox outbox = outbox(feed);
@@ -119,7 +120,7 @@ public record FeedSet(
         return new Events(start, events);
     }
 
-    /** When a feed's oldest pending event entered its outbox; {@link Long#MAX_VALUE} if there is none. */
+    /** Returns when a feed's oldest pending event entered its outbox, or {@link Long#MAX_VALUE} if there is none. */
     public long oldestMs(Snapshot snapshot, int feed) {
         byte[] key = FeedKeys.event(feed, outbox(feed).first().sequence());
         byte[] event = snapshot.get(key);

@@ -10,14 +10,14 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 
 /**
- * The grace period of a content on a server, in wall-clock time. It is stored, so that it outlasts restarts and changes
- * of the leader. A new reference to the content removes it.
+ * The grace period of a blob on a server, in wall-clock time. It is stored, so that it outlasts restarts and changes of
+ * the leader. A new reference to the blob removes it.
  *
- * <p>Its key is the prefix of the content's upload rows. So it goes with them, and the check of release 0.2.0 accepts
- * it.
+ * <p>Its key is the prefix of the blob's upload rows. So it is removed with them, and the check of release 0.2.0
+ * accepts it.
  *
- * @param uploadedAtMs when a client last uploaded the content; 0 if a document has got its token since
- * @param unreferencedSinceMs when the server first found that no document refers to it; 0 if it has not
+ * @param uploadedAtMs when a client last uploaded the blob; 0 if a document has referred to it since
+ * @param unreferencedSinceMs when the server first found that no document refers to the blob; 0 if it has not
  */
 public record Grace(long uploadedAtMs, long unreferencedSinceMs) {
     public static final Grace NONE = new Grace(0, 0);
@@ -50,7 +50,7 @@ public record Grace(long uploadedAtMs, long unreferencedSinceMs) {
         return new SidePut(key(id), equals(NONE) ? null : value);
     }
 
-    /** A document has got a token for the content. */
+    /** Ends the grace period, because a document now has a token of the blob. */
     public static void end(Snapshot base, Batch batch, AttachmentId id) {
         byte[] key = key(id);
         if (base.get(key) != null) {
@@ -67,8 +67,8 @@ public record Grace(long uploadedAtMs, long unreferencedSinceMs) {
     }
 
     /**
-     * When the server last erased a content, or 0. It grows with each erasure, which tells replicas to clean their own
-     * files.
+     * Returns when the server last erased a blob, or 0. The value grows with each erasure, which signals replicas to
+     * clean their own files.
      */
     public static long lastErasureMs(Snapshot snapshot) {
         return LocalStateTable.get(snapshot, NAMESPACE, LAST_ERASURE) instanceof Value.Int(long ms) ? ms : 0;

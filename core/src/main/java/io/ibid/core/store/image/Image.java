@@ -24,16 +24,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store at one moment: a snapshot and what it takes to read it. The dictionaries may know newer names than the
- * snapshot uses, which does no harm: nothing in the snapshot refers to them. Immutable; who closes the snapshot is the
- * affair of {@code Published}.
+ * The store at one moment: a snapshot, with the dictionaries and metadata that are needed to read it. The dictionaries
+ * may have newer names, which is harmless because nothing in the snapshot refers to them. Immutable; {@code Published}
+ * closes the snapshot.
  *
  * @param version counts the batches written; two images of one version are the same state
- * @param collections how many collections there were
+ * @param collections the number of collections in the snapshot
  * @param recent the records that were written last
- * @param indexes the indexes there were, and how far they had come
- * @param evictions how many entries the table of evicted documents has; mostly 0, which spares every insert a look into
- *     it
+ * @param indexes the indexes, and the progress of their builds
+ * @param evictions the number of entries in the table of evicted documents. It is mostly 0, which spares every insert a
+ *     lookup there
  */
 public record Image(
         Snapshot snapshot,
@@ -55,7 +55,7 @@ public record Image(
         return new Image(snapshot, names, head, identity, other, collections, evictions, recent, indexes, feeds);
     }
 
-    /** The number of a collection, 0 when the snapshot has none of that name. */
+    /** Returns the number of a collection, or 0 if the snapshot has none of that name. */
     public int collection(String name) {
         int number = names.collections.find(name);
         return number > collections ? 0 : number;
@@ -75,7 +75,7 @@ public record Image(
         return value == null ? null : Record.read(names, stored, key, value);
     }
 
-    /** As {@link #record} for several documents of one collection; null for those that are not here. */
+    /** As {@link #record}, for several documents of one collection. The list has null for each absent document. */
     public List<@Nullable Record> records(int collection, List<DocumentKey> keys) {
         List<byte[]> stored = new ArrayList<>(keys.size());
         for (DocumentKey key : keys) {
@@ -90,17 +90,17 @@ public record Image(
         return records;
     }
 
-    /** The record that a cursor stands on; the id stands in its key from there on. */
+    /** Returns the record for a cursor's entry. The id begins at {@code idAt} in the key. */
     public Record record(byte[] storedKey, String collection, int idAt, byte[] value) {
         return Record.read(names, storedKey, collection, idAt, null, value);
     }
 
-    /** The record that lies at the beginning of an array that is used again; its key is asked for when it is needed. */
+    /** Returns a record that borrows the beginning of a reused array. Its key is fetched only when it is needed. */
     public Record passing(Supplier<byte[]> storedKey, String collection, int idAt, byte[] bytes, int end) {
         return Record.read(names, storedKey, collection, idAt, null, bytes, end);
     }
 
-    /** A document that is being written and has no commit yet. */
+    /** Returns the record of a document that is being written and has no commit yet. */
     public Record pending(DocumentKey key, Encoded encoded) {
         return Record.pending(names, key, encoded);
     }
@@ -169,7 +169,9 @@ public record Image(
         }
     }
 
-    /** Those of the wanted collections that there are, in the order of their numbers; null: all that users keep. */
+    /**
+     * Returns the requested collections that exist, ordered by number. A null argument requests all user collections.
+     */
     public List<String> existing(@Nullable SortedSet<String> wanted) {
         List<String> existing = new ArrayList<>();
         for (int number = 1; number <= collections; number++) {
@@ -226,7 +228,7 @@ public record Image(
         return keys;
     }
 
-    /** The document that the key of a table ends with: number of the collection, id. */
+    /** Decodes the document with which a key ends: the collection's number at offset {@code at}, and then the id. */
     public DocumentKey documentKey(byte[] key, int at) {
         return Corruption.read(key, () -> {
             ByteReader in = new ByteReader(key, at, key.length);

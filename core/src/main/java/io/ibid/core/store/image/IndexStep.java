@@ -6,21 +6,21 @@ import io.ibid.core.query.data.IndexShape;
 import java.util.List;
 
 /**
- * What is done to the indexes of this node in one batch. Indexes are never synced and not part of what replicas agree
+ * One batch of work on this node's indexes. Indexes are never synced, and are not part of the state that replicas agree
  * on. Immutable.
  */
 public sealed interface IndexStep {
 
-    /** A new index, without entries. */
+    /** Creates an index without entries. */
     record Create(IndexShape shape) implements IndexStep {}
 
-    /** The index is not used from now on; its entries are removed by and by. */
+    /** Stops using an index. Later steps remove its entries. */
     record Drop(int number) implements IndexStep {}
 
     /**
-     * The entries of some more documents.
+     * Adds the entries of further documents.
      *
-     * @param entries of all documents between the state before and this one
+     * @param entries the entries of all documents between the previous state and this one
      */
     record Build(int number, Index.State state, List<Entry> entries) implements IndexStep {
         public Build {
@@ -29,9 +29,9 @@ public sealed interface IndexStep {
     }
 
     /**
-     * Entries of a dropped index are removed.
+     * Removes entries of a dropped index.
      *
-     * @param isLast nothing is left of the index
+     * @param isLast whether no entries remain afterwards
      */
     record Clear(int number, List<byte[]> keys, boolean isLast) implements IndexStep {
         public Clear {

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the entries of all indexes in step with the documents, and the definitions in the metadata. Part of
+ * Keeps the entries of all indexes consistent with the documents, and writes their definitions to the metadata. Part of
  * {@code Apply}; one instance per change.
  */
 public final class IndexTable {
@@ -30,7 +30,7 @@ public final class IndexTable {
         this.batch = batch;
     }
 
-    /** What is on disk. */
+    /** Loads the stored definitions. */
     public static IndexSet load(Snapshot snapshot) {
         byte[] lastKey = Keys.meta(Keys.INDEX_NUMBER);
         byte[] last = snapshot.get(lastKey);
@@ -51,12 +51,15 @@ public final class IndexTable {
         return IndexSet.of(indexes, lastNumber);
     }
 
-    /** The indexes behind the change. */
+    /** Returns the indexes as they are after the change. */
     public IndexSet indexes() {
         return indexes;
     }
 
-    /** A document takes the place of another; null is nothing. What has not changed is not touched. */
+    /**
+     * Updates the entries for a document's new record. Null stands for an absent document. Unchanged entries are not
+     * written.
+     */
     public void write(String collection, DocumentId id, @Nullable Record before, @Nullable Record after) {
         for (Index index : indexes.of(collection)) {
             if (!index.reaches(id) || DocumentEntries.areEqual(index, before, after)) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalStateTable {
     private LocalStateTable() {}
 
-    /** The write of one entry; a null value removes it. */
+    /** Returns the write of one entry; a null value removes it. */
     public static SidePut put(String namespace, String name, @Nullable Value value) {
         return new SidePut(key(namespace, name), value == null ? null : Cbor.encode(value));
     }
@@ -37,7 +37,7 @@ public final class LocalStateTable {
         return entries;
     }
 
-    /** The size of all entries: their keys and encoded values. */
+    /** Returns the total size of the keys and encoded values. */
     public static long bytes(Snapshot snapshot) {
         long bytes = 0;
         byte[] table = {Keys.LOCAL_STATE};
@@ -49,7 +49,7 @@ public final class LocalStateTable {
         return bytes;
     }
 
-    /** By how much a write changes {@link #bytes}. */
+    /** Returns by how much a write changes {@link #bytes}. */
     public static long growth(Snapshot snapshot, SidePut write) {
         byte[] before = snapshot.get(write.key());
         byte[] after = write.value();

@@ -5,12 +5,12 @@ import io.ibid.core.store.record.DocumentKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that this peer has lost, or knows that a remote peer has lost: a row of {@code system:losses}.
+ * Data that this peer has lost, or knows that a remote peer has lost: a row of {@code system:losses}.
  *
  * @param reason a stable code, such as {@link #DAMAGED}. docs/reference/system-collections.md lists the codes
  * @param detail one sentence or clause for people
  * @param document null if the loss concerns no single document, or if that is unknown
- * @param content the attachment, if its content was lost
+ * @param content the attachment, if its blob was lost
  * @param wasUndelivered whether the loss includes work that no remote peer had; null if that is unknown
  * @param userId the login of that work's author; null stands for the present user
  */
@@ -28,7 +28,7 @@ public record Loss(
     /** A server has lost changes that it had acknowledged, and the device has no copy left. */
     public static final String SERVER_ROLLBACK = "serverRollback";
 
-    /** A peer was rolled back or copied, and its two histories could not be told apart. */
+    /** A peer was rolled back or copied, and its two histories could not be distinguished. */
     public static final String ROLLBACK = "rollback";
 
     public static final Loss FORKED_DOCUMENT = new Loss(
@@ -36,7 +36,7 @@ public record Loss(
             "A peer was rolled back or copied, and both of its histories have written this document. Their"
                     + " fields were merged, but increments of a counter may be missing.");
 
-    /** Stands for the rows for which the list had no capacity. */
+    /** The reason of the row that counts the losses which did not fit into the list. */
     public static final String OMITTED = "omitted";
 
     public Loss(String reason, String detail) {

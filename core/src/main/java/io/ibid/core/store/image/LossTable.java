@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of {@code system:losses}, which are stored as they are shown, in a namespace of the local state. A row's id
- * is a hash of what was lost, so a loss that is reported twice has one row. Stateless.
+ * is a hash that identifies the lost data, so a loss that is reported twice has one row. Stateless.
  */
 public final class LossTable {
     private static final String NAMESPACE = "losses";
@@ -34,8 +34,8 @@ public final class LossTable {
     private LossTable() {}
 
     /**
-     * The writes that add these losses, and keep the list within its bound. They scan the list, so add many losses in
-     * one call.
+     * Returns the writes that add these losses, and keep the list within its bound. They scan the list, so add many
+     * losses in one call.
      */
     public static List<SidePut> additions(Snapshot snapshot, List<Loss> losses, long nowMs) {
         if (losses.isEmpty()) {
@@ -80,7 +80,7 @@ public final class LossTable {
         return rows;
     }
 
-    /** The write that dismisses a row. */
+    /** Returns the write that dismisses a row. */
     public static SidePut removal(String id) {
         return LocalStateTable.put(NAMESPACE, id, null);
     }
@@ -90,7 +90,7 @@ public final class LossTable {
         return LocalStateTable.isIn(NAMESPACE, write.key());
     }
 
-    /** Whether a remote peer is known to have all that the row names. */
+    /** Whether a remote peer is known to have all the data that the row names. */
     public static boolean isDelivered(Value.Struct row) {
         return row.get("was_undelivered").equals(Value.FALSE);
     }

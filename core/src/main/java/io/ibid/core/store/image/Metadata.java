@@ -17,10 +17,10 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What stands in the metadata table besides the dictionaries, and how. Stateless. */
+/** Reads and encodes the entries of the metadata table, other than the dictionaries. Stateless. */
 public final class Metadata {
 
-    /** The version that this code reads and writes; any other is refused. */
+    /** The version that this code reads and writes; any other is rejected. */
     static final int FORMAT = 1;
 
     private static final String MAGIC = "ibid";
@@ -31,8 +31,8 @@ public final class Metadata {
      * The head of the store.
      *
      * @param commit the newest commit, 0 for none
-     * @param link its link of the commit chain
-     * @param hlc its time
+     * @param link that commit's link in the commit chain
+     * @param hlc that commit's time
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Head(long commit, byte[] link, long hlc) {
@@ -50,7 +50,7 @@ public final class Metadata {
     }
 
     /**
-     * Who the store is. Per node.
+     * The identity of the store. Each node has its own.
      *
      * @param epoch counts the authors that this store has written as, from 0
      */
@@ -72,7 +72,7 @@ public final class Metadata {
             return identity;
         }
 
-        /** The author of the present epoch. */
+        /** Returns the author of the present epoch. */
         public Author author() {
             return Author.derive(deviceKey, storeId.bytes(), epoch);
         }
@@ -99,9 +99,9 @@ public final class Metadata {
     }
 
     /**
-     * Refuses what this version cannot read.
+     * Checks that this version can read the store, and throws {@code store/format} otherwise.
      *
-     * @return false when the key space is empty: a new store
+     * @return false if the storage is empty, so that the store is new
      */
     public static boolean checkFormat(Snapshot snapshot) {
         byte[] format = snapshot.get(Keys.meta(Keys.FORMAT));
@@ -127,12 +127,12 @@ public final class Metadata {
         return true;
     }
 
-    /** Whether a key holds the place mark or a replica's log position, which are no part of a store's data. */
+    /** Whether a key holds the location marker or a replica's log position, which are no part of a store's data. */
     public static boolean isBookkeeping(byte[] key) {
         return key.length == 2 && key[0] == Keys.META && (key[1] == Keys.PLACE || key[1] == Keys.LOG_POSITION);
     }
 
-    /** Such as "ibid 1". */
+    /** Returns the stored format as a string, such as "ibid 1". */
     public static String describeFormat(byte[] format) {
         return Corruption.read(Keys.meta(Keys.FORMAT), () -> {
             ByteReader in = new ByteReader(format);
@@ -151,7 +151,7 @@ public final class Metadata {
         return Corruption.read(Keys.meta(Keys.HEAD), () -> Head.decode(new ByteReader(value)));
     }
 
-    /** The commit that a write of the head completes; 0 for any other write. */
+    /** Returns the commit that a write of the head completes; 0 for any other write. */
     public static long commitOf(Batch.Put put) {
         byte[] key = put.key();
         boolean isHead = key.length == 2 && key[0] == Keys.META && key[1] == Keys.HEAD;
@@ -171,24 +171,24 @@ public final class Metadata {
         }
     }
 
-    /** The mark of the place where the store lies, null when there is none. */
+    /** Returns the store's location marker (see {@link Residence}), or null if it has none. */
     public static @Nullable String place(Snapshot snapshot) {
         byte[] key = Keys.meta(Keys.PLACE);
         byte[] value = snapshot.get(key);
         return value == null ? null : Corruption.read(key, () -> new ByteReader(value).text());
     }
 
-    /** The time that the clock has leased, 0 when it never had to. */
+    /** Returns the time up to which the clock has a lease, or 0 if it has never needed one. */
     public static long lease(Snapshot snapshot) {
         return number(snapshot.get(Keys.meta(Keys.LEASE)), Keys.LEASE);
     }
 
     /**
-     * A change in parts that has happened, although not all of its parts are written to their tables.
+     * A change in parts that has been committed, but whose parts are not all applied to their tables.
      *
      * @param commit the commit that it makes
-     * @param parts how many there were
-     * @param written how many of them are written and gone
+     * @param parts the total number of parts
+     * @param written the number of parts that are applied and removed
      */
     public record Applying(long commit, int parts, int written) {
 
@@ -207,27 +207,27 @@ public final class Metadata {
         }
     }
 
-    /** The change in parts that is in flight, null for none. */
+    /** Returns the change in parts that is in flight, or null if there is none. */
     public static @Nullable Applying applying(Snapshot snapshot) {
         byte[] key = Keys.meta(Keys.APPLYING);
         byte[] value = snapshot.get(key);
         return value == null ? null : Corruption.read(key, () -> Applying.decode(new ByteReader(value)));
     }
 
-    /** How many entries the table of evicted documents has. */
+    /** Returns the number of entries in the table of evicted documents. */
     public static long evictions(Snapshot snapshot) {
         return number(snapshot.get(Keys.meta(Keys.EVICTIONS)), Keys.EVICTIONS);
     }
 
     /**
-     * The last commit that the store made under an earlier store id, and so under actors that it no longer knows; 0 for
-     * none.
+     * Returns the last commit that the store made under an earlier store id, and so under actors that it no longer
+     * knows; 0 for none.
      */
     public static long inheritedUpTo(Snapshot snapshot) {
         return number(snapshot.get(Keys.meta(Keys.INHERITED)), Keys.INHERITED);
     }
 
-    /** The newest commit of a tombstone of the collection that was reaped, 0 when none was. */
+    /** Returns the newest commit of a purged tombstone of the collection, or 0 if none was purged. */
     public static long reaped(Snapshot snapshot, int collection) {
         byte[] key = Keys.meta(Keys.REAPED, collection);
         byte[] value = snapshot.get(key);
@@ -251,10 +251,10 @@ public final class Metadata {
     }
 
     /**
-     * How many documents of a collection are visible.
+     * The number of visible documents in a collection.
      *
-     * @param existing those that a peer inserted and nobody deleted
-     * @param husks those of which only fields survived a concurrent DELETE
+     * @param existing the documents that were inserted and not deleted
+     * @param husks the documents of which only some fields survived a concurrent DELETE
      */
     public record Count(long existing, long husks) {
         public static final Count NONE = new Count(0, 0);

@@ -24,10 +24,10 @@ public record Outbox(
     public static final Outbox EMPTY = new Outbox(0, Position.START, Position.START, 0, null);
 
     /**
-     * The place before an event.
+     * The position before an event.
      *
      * @param sequence the number of earlier events
-     * @param offset their size together
+     * @param offset their total size
      */
     public record Position(long sequence, long offset) {
         public static final Position START = new Position(0, 0);
@@ -62,12 +62,12 @@ public record Outbox(
         return first.sequence - dropped;
     }
 
-    /** The events on disk that nobody needs any more. */
+    /** Returns the number of delivered or dropped events that are still on disk. */
     public long garbageEvents() {
         return first.sequence - swept;
     }
 
-    /** Whether the pending events stay within a size with this one. An empty outbox takes any event. */
+    /** Whether the pending events stay within a size if this one is added. An empty outbox accepts any event. */
     public boolean hasRoomFor(FeedEvent event, long bytesMax) {
         return pendingEvents() == 0 || pendingBytes() + event.sizeBytes() <= bytesMax;
     }
@@ -76,7 +76,9 @@ public record Outbox(
         return new Outbox(swept, first, next.after(event), dropped, backfill);
     }
 
-    /** Unchanged if the events before the position were dropped in the meantime. */
+    /**
+     * Returns the outbox without the events before the position. It is unchanged if these were dropped in the meantime.
+     */
     public Outbox acknowledged(Position position) {
         return position.isAfter(first) ? new Outbox(swept, position, next, dropped, backfill) : this;
     }
@@ -86,7 +88,7 @@ public record Outbox(
         return position.isAfter(first) ? new Outbox(swept, position, next, dropped + 1, backfill) : this;
     }
 
-    /** Without its pending events and its backfill. */
+    /** Returns the outbox without its pending events and its backfill. */
     public Outbox cleared() {
         return new Outbox(swept, next, next, dropped + pendingEvents(), null);
     }

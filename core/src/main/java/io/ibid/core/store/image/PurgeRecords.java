@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of purge records, as one change reads and writes it. Holder of the write lock.
+ * The table of purge records, as one change reads and writes it. Guarded by the write lock.
  *
  * <p>A purged tombstone leaves the events of its document under a hash of the id. A purge record is in no index and is
  * never sent or compared. It is read when a remote peer brings a value that is older than the collection's
@@ -83,9 +83,9 @@ public final class PurgeRecords {
     }
 
     /**
-     * The purged deletion that had removed a value which the delta would bring back; null if there is none.
+     * Returns the purged deletion that had removed a value which the delta would bring back, or null if there is none.
      *
-     * @param here the events that the store has of the document
+     * @param here the version vector of the stored document
      */
     public @Nullable Delta deletionUndoneBy(Delta delta, int collection, DocumentId id, VersionVector here) {
         long horizon = horizon(collection);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of the last few documents that were written, newest first. Whoever looks at a commit (sessions,
- * observers, the next statement) wants just these, and finds them here without a way into the storage. Immutable.
+ * A cache of the last few written records, newest first. The readers of a commit (sessions, observers and the next
+ * statement) mostly want exactly these, and find them here without reading the storage. Immutable.
  */
 public final class Recent {
     public static final Recent NONE = new Recent(List.of());
@@ -21,7 +21,7 @@ public final class Recent {
         this.records = records;
     }
 
-    /** What stands under a document's key; null when only the storage knows. */
+    /** Returns the cached value of a document's key, or null if it must be read from the storage. */
     byte @Nullable [] get(byte[] key) {
         for (int i = 0; i < records.size(); i++) {
             Batch.Put record = records.get(i);
@@ -32,7 +32,7 @@ public final class Recent {
         return null;
     }
 
-    /** What is known behind a batch. */
+    /** Returns the cache as it is after a batch. */
     public Recent after(Batch batch) {
         if (QueryThreshold.RECENT_BATCH_OPERATIONS.isExceededBy(
                 batch.operations().size())) {

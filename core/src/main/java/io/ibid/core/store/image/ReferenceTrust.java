@@ -20,9 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which references to attachments are backed by their content. Anybody who knows an attachment's id can write a token
- * for it, so a reference that a restricted writer may have added is marked as <i>unconfirmed</i>, and gives no
- * restricted reader access until the mark is removed. A reference without a mark is confirmed. See
+ * Tracks which references to attachments are backed by access to their blob. Any writer that knows an attachment's id
+ * can write a token for it. So a reference that a restricted writer may have added is marked as <i>unconfirmed</i>, and
+ * gives no restricted reader access until the mark is removed. A reference without a mark is confirmed. See
  * docs/reference/permissions.md. Stateless.
  */
 public final class ReferenceTrust {
@@ -31,7 +31,7 @@ public final class ReferenceTrust {
 
     private ReferenceTrust() {}
 
-    /** A document's token for a content. */
+    /** A document's token for a blob. */
     public record Reference(AttachmentId id, DocumentKey document) implements Comparable<Reference> {
         @Override
         public int compareTo(Reference other) {
@@ -46,7 +46,7 @@ public final class ReferenceTrust {
         return image.snapshot().get(markKey(id, document)) != null;
     }
 
-    /** The first unconfirmed references to one content, or to any if the id is null. */
+    /** Returns the first unconfirmed references to one blob, or to any if the id is null. */
     public static List<Reference> unconfirmed(Image image, @Nullable AttachmentId id, Threshold max) {
         byte[] prefix = id == null ? Keys.attachments(Keys.UNCONFIRMED) : Keys.attachment(Keys.UNCONFIRMED, id);
         List<Reference> found = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class ReferenceTrust {
         return found;
     }
 
-    /** The reference that the key of a mark, or of an undelivered content, names. */
+    /** Returns the reference that the key of a mark, or of an undelivered blob, names. */
     public static Reference referenceOf(byte[] key) {
         return Corruption.read(key, () -> {
             ByteReader in = Keys.reader(key).skip(1 + AttachmentId.LENGTH);
@@ -67,7 +67,7 @@ public final class ReferenceTrust {
     }
 
     /**
-     * Whether the holder of these permissions may have the content: it reads everything, or a document with a confirmed
+     * Whether the holder of these permissions may read the blob: it may read everything, or a document with a confirmed
      * reference.
      */
     public static boolean mayRead(Image image, Permissions reader, AttachmentId id) {
@@ -81,7 +81,7 @@ public final class ReferenceTrust {
     }
 
     /**
-     * Whether a new reference by the holder of these permissions reveals nothing to it: it has uploaded the content, or
+     * Whether a new reference by the holder of these permissions reveals nothing to it: it has uploaded the blob, or
      * may read it.
      */
     public static boolean mayRefer(Image image, Permissions writer, AttachmentId id) {
@@ -98,12 +98,12 @@ public final class ReferenceTrust {
         return new SidePut(markKey(reference.id, reference.document), null);
     }
 
-    /** Records that a holder of these permissions has supplied the content. */
+    /** Records that a holder of these permissions has supplied the blob. */
     public static SidePut upload(AttachmentId id, Permissions uploader) {
         return new SidePut(uploadKey(id, uploader), new byte[0]);
     }
 
-    /** Forgets who has supplied the content. */
+    /** Returns the removals of the rows that record who has supplied the blob. */
     public static List<SidePut> uploadRemovals(Image image, AttachmentId id) {
         byte[] prefix = Keys.attachment(Keys.UPLOAD, id);
         List<SidePut> removals = new ArrayList<>();
@@ -116,8 +116,8 @@ public final class ReferenceTrust {
     }
 
     /**
-     * Updates the marks of a document whose references change. One that stays keeps its state, whoever writes the
-     * document.
+     * Updates the marks of a document whose references change. A reference that stays keeps its state, regardless of
+     * the writer.
      *
      * @param isTrusted whether the new references are confirmed
      */
@@ -159,7 +159,10 @@ public final class ReferenceTrust {
         }
     }
 
-    /** Has the collection's name, because a transaction marks a document before a new collection has a number. */
+    /**
+     * Returns the key of a mark. It has the collection's name, because a transaction marks a document before a new
+     * collection has a number.
+     */
     private static byte[] markKey(AttachmentId id, DocumentKey document) {
         return new ByteWriter()
                 .bytes(Keys.attachment(Keys.UNCONFIRMED, id))

@@ -29,21 +29,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which documents have a token of which content, kept in the batch that writes the document. Any token counts that a
- * reader may come to see: siblings that have lost and hidden variants too, since a later removal can show them.
- * Stateless.
+ * The index from each blob to the documents that have its token. It is updated in the batch that writes the document.
+ * It covers every token that a reader may come to see, including losing siblings and hidden variants, since a later
+ * removal can reveal them. Stateless.
  */
 public final class References {
 
     private References() {}
 
-    /** A document with these references takes the place of one with those. */
+    /** Updates the index for a document whose references change from {@code before} to {@code after}. */
     public static void write(
             Batch batch, int collection, DocumentId id, Set<AttachmentId> before, Set<AttachmentId> after) {
         write(batch, content -> Keys.reference(content, collection, id), before, after);
     }
 
-    /** Likewise, with the keys of another table. */
+    /** As above, for another table with these keys. */
     public static void write(
             Batch batch, Function<AttachmentId, byte[]> key, Set<AttachmentId> old, Set<AttachmentId> now) {
         for (AttachmentId gone : old) {
@@ -59,14 +59,14 @@ public final class References {
     }
 
     /**
-     * What the tokens of a document name. Nearly all documents have none, which costs a look at the kinds of their
-     * fields.
+     * Returns the blobs that a document's tokens name. For a document without tokens, the usual case, this only checks
+     * the types of its fields.
      */
     public static SortedSet<AttachmentId> of(@Nullable Record record) {
         return writtenAfter(null, record);
     }
 
-    /** What those of its tokens name that an earlier version had not seen; all of them if there is no such version. */
+    /** Returns the blobs whose tokens were written after an earlier version, or all of them if that version is null. */
     static SortedSet<AttachmentId> writtenAfter(@Nullable VersionVector earlier, @Nullable Record record) {
         if (record == null || record.isTombstone() || !mayHaveTokens(record)) {
             return Collections.emptySortedSet();
@@ -103,7 +103,10 @@ public final class References {
         return false;
     }
 
-    /** Up to {@code max} of the contents that stored documents refer to, after one of them. Reads one row for each. */
+    /**
+     * Returns up to {@code max} of the blobs that stored documents refer to, starting after the given one. Reads one
+     * row for each.
+     */
     public static List<AttachmentId> contents(Image image, @Nullable AttachmentId after, int max) {
         byte[] table = Keys.attachments(Keys.REFERENCE);
         byte[] from = after == null ? table : Keys.after(Keys.attachment(Keys.REFERENCE, after));
@@ -117,15 +120,15 @@ public final class References {
         return ids;
     }
 
-    /** Whether any document refers to the content. */
+    /** Whether any document refers to the blob. */
     public static boolean exist(Image image, AttachmentId id) {
         return first(image, id, collection -> true, document -> true) != null;
     }
 
     /**
-     * The first accepted document in an accepted collection that refers to the content, be it only by its retained
-     * copy, by the copy of its delivered eviction, or by an undelivered token. Reads one row for each collection that
-     * it skips.
+     * Returns the first document that passes both filters and refers to the blob, or null. A reference by a retained
+     * copy, by the copy of a delivered eviction, or by an undelivered token counts too. Reads one row for each
+     * collection that it skips.
      */
     public static @Nullable DocumentKey first(
             Image image, AttachmentId id, Predicate<String> collections, Predicate<DocumentKey> documents) {

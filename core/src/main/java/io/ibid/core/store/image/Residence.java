@@ -1,17 +1,17 @@
 package io.ibid.core.store.image;
 
 /**
- * Tells a store whether it still lies where it lay when it was written last. A folder that was restored from a backup,
- * or that is a copy of another, must not continue as the store that it was: it has forgotten events that others have
- * seen, or shares its name with a twin.
+ * Detects whether a store is still at the location where it was last written. A folder that was restored from a backup,
+ * or copied, must not keep its store id: it lacks events that remote peers have seen, or shares the id with another
+ * store.
  *
- * <p>The store keeps a mark of its place and asks for a new one before it writes for the first time since it was
- * opened, so that also an old state that is put back over a newer one has a mark that fits no more. Called while the
- * store is being opened, and by the holder of the write lock; may block.
+ * <p>The store keeps a <i>location marker</i>, and replaces it before the first write after each opening. So an old
+ * state that is put back over a newer one has an outdated marker too. The methods are called while the store is being
+ * opened, or under the write lock, and may block.
  */
 public interface Residence {
 
-    /** A place that cannot be told from others: memory, a disk of the simulation. */
+    /** A location that cannot be distinguished from others, such as memory or a simulated disk. */
     Residence UNKNOWN = new Residence() {
         @Override
         public boolean isAt(String mark) {
@@ -28,8 +28,8 @@ public interface Residence {
     };
 
     /**
-     * The place of all replicas of a database, which share one store id. A replica's folder that is opened alone counts
-     * as a copy.
+     * The location of all replicas of a database, which share one store id. A replica's folder that is opened alone
+     * counts as a copy.
      */
     Residence CLUSTER = new Residence() {
         @Override
@@ -46,12 +46,12 @@ public interface Residence {
         public void settled(String mark) {}
     };
 
-    /** Whether this is the place where the mark was made; also true when that cannot be told. */
+    /** Whether the marker was made at this location and is still valid. Also true if that cannot be determined. */
     boolean isAt(String mark);
 
-    /** Makes a new mark; those made before stay good. Empty where marks cannot be made. */
+    /** Makes a new marker; earlier ones stay valid. Returns an empty string if markers are not supported. */
     String mark();
 
-    /** The store has kept this mark durably: others are good for nothing from now on. */
+    /** Called once the store has saved this marker durably. All other markers become invalid. */
     void settled(String mark);
 }

@@ -34,7 +34,7 @@ public final class RetainedDocuments {
     private @Nullable SortedSet<Integer> users;
     private int presentUser = -1;
 
-    /** How much is retained of a collection. */
+    /** The number and size of a collection's retained copies. */
     public record Size(long documents, long bytes) {
         public static final Size NONE = new Size(0, 0);
 
@@ -72,7 +72,7 @@ public final class RetainedDocuments {
         this.image = image;
     }
 
-    /** By collection; only collections with retained documents. */
+    /** Returns the sizes by collection, only for collections with retained documents. */
     public SortedMap<String, Size> sizes() {
         SortedMap<String, Size> known = sizes;
         if (known == null) {
@@ -109,7 +109,7 @@ public final class RetainedDocuments {
         return presentUser;
     }
 
-    /** The users who have copies. */
+    /** Returns the users who have copies. */
     public SortedSet<Integer> users() {
         SortedSet<Integer> known = users;
         if (known == null) {
@@ -133,7 +133,7 @@ public final class RetainedDocuments {
         return !forEach(RetainedKeys.copies(user), cursor -> false);
     }
 
-    /** The present user's copy of a document, or null. */
+    /** Returns the present user's copy of a document, or null. */
     public @Nullable Record get(DocumentKey key) {
         return sizes().containsKey(key.collection()) ? read(presentUser(), key) : null;
     }
@@ -143,15 +143,15 @@ public final class RetainedDocuments {
     }
 
     /**
-     * The copy that a document is merged with when a remote peer brings it back: the present user's, unless it is
-     * suspended.
+     * Returns the copy that a document is merged with when a remote peer brings it back: the present user's, unless it
+     * is suspended.
      */
     public @Nullable Record toMerge(DocumentKey key) {
         Record copy = get(key);
         return copy == null || suspension(presentUser(), key) != null ? null : copy;
     }
 
-    /** The copies of all users. */
+    /** Returns the copies of all users. */
     public List<Copy> copies(DocumentKey key) {
         return sizes().containsKey(key.collection()) ? readAll(key) : List.of();
     }
@@ -179,12 +179,12 @@ public final class RetainedDocuments {
         return value == null ? null : record(stored, value);
     }
 
-    /** The copy that is stored under this key. */
+    /** Returns the copy that is stored under this key. */
     public Record record(byte[] key, byte[] value) {
         return Record.read(image.names(), key, document(key), value);
     }
 
-    /** The document in the key of a copy or of a suspension. */
+    /** Returns the document in the key of a copy or of a suspension. */
     public DocumentKey document(byte[] key) {
         return image.documentKey(key, RetainedKeys.documentOffset(key));
     }
@@ -200,12 +200,12 @@ public final class RetainedDocuments {
         return value == null ? null : Corruption.read(stored, () -> Suspension.read(value));
     }
 
-    /** Visits a user's suspended copies until the visitor returns false. Returns whether it has accepted all. */
+    /** Visits a user's suspended copies until the visitor returns false. Returns whether all were visited. */
     public boolean forEachSuspension(int user, Predicate<Suspended> visitor) {
         return forEachSuspension(user, null, visitor);
     }
 
-    /** Likewise, beginning at a document, or at the first one if that is null. */
+    /** As above, starting at a document, or at the first one if that is null. */
     public boolean forEachSuspension(int user, @Nullable DocumentKey from, Predicate<Suspended> visitor) {
         byte[] prefix = RetainedKeys.suspensions(user);
         byte[] start =
@@ -232,7 +232,7 @@ public final class RetainedDocuments {
         return true;
     }
 
-    /** The contents that any of these copies refers to. */
+    /** Returns the blobs that any of these copies refers to. */
     public static SortedSet<AttachmentId> references(List<Copy> copies) {
         SortedSet<AttachmentId> ids = new TreeSet<>();
         copies.forEach(copy -> ids.addAll(References.of(copy.record())));
@@ -240,9 +240,9 @@ public final class RetainedDocuments {
     }
 
     /**
-     * The next entries in the order of their eviction.
+     * Returns the next entries in the order of their eviction.
      *
-     * @param last the entry before them; null to start with the first
+     * @param last the entry after which to start; null starts at the first
      */
     public List<Entry> after(@Nullable Entry last, int max) {
         byte[] prefix = RetainedKeys.prefix(RetainedKeys.ORDER);
@@ -258,7 +258,7 @@ public final class RetainedDocuments {
         return entries;
     }
 
-    /** The entry that a key of the order of evictions stands for. */
+    /** Returns the entry that a key of the order of evictions stands for. */
     public Entry entry(byte[] key) {
         long commit = Corruption.read(key, () -> Keys.reader(key).skip(1).fixed64());
         return new Entry(commit, image.documentKey(key, 2 + Long.BYTES));

@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The row that describes changes which a device has received, has not applied yet, and keeps over a restart. Their
- * blocks have a row each.
+ * The row that describes received changes which a device has not applied yet, and keeps across a restart. Each of their
+ * blocks has a row of its own.
  *
- * @param isPartialEntry whether its one block is the beginning of an entry
+ * @param isPartialEntry whether the segment's one block is the beginning of an entry
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPartialEntry, int blocks, long bytes) {
@@ -34,7 +34,7 @@ public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPa
         return segment;
     }
 
-    /** The segment that the key of a segment or of a block names. */
+    /** Returns the segment that the key of a segment or of a block names. */
     public static long idOf(byte[] key) {
         return new ByteReader(key, 2, key.length).fixed64();
     }
@@ -51,7 +51,7 @@ public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPa
         return in;
     }
 
-    /** The writes that store this segment with these blocks. */
+    /** Returns the writes that store this segment with these blocks. */
     public List<SidePut> puts(IntFunction<byte[]> block) {
         ByteWriter row = new ByteWriter()
                 .bytes(sender.bytes())

@@ -7,16 +7,16 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that is written in the batch of a change without being part of a document: a resume token, an
- * acknowledgement. Opaque to apply, which prepends the number of the commit (the head's, if the change makes none) to
- * the value. Owns its arrays.
+ * A value that is written in the batch of a change without being part of a document, such as a resume token or an
+ * acknowledgement. {@code Apply} treats it as opaque, and prefixes it with the number of the commit (the head's, if the
+ * change makes none). Owns its arrays.
  *
  * @param value null removes the key
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SidePut(byte[] key, byte @Nullable [] value) {
 
-    /** The resume token of a sender; null bytes void it. */
+    /** Returns the write of a sender's resume token. Null bytes remove the token. */
     public static SidePut token(StoreId sender, byte @Nullable [] bytes) {
         return new SidePut(Keys.token(sender), bytes);
     }

@@ -1,11 +1,11 @@
 package io.ibid.core.store.image;
 
 /**
- * Who opens a store.
+ * The identity under which a store is opened.
  *
  * @param databaseId the database that the store must be a replica of
  * @param devicePublicKey the device's compressed P-256 point, 33 bytes; owned by this record
- * @param residence the place where the store lies
+ * @param residence the store's location
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoreIdentity(String databaseId, byte[] devicePublicKey, Residence residence) {
@@ -13,7 +13,7 @@ public record StoreIdentity(String databaseId, byte[] devicePublicKey, Residence
     /** Length of {@link #devicePublicKey}. */
     public static final int KEY_LENGTH = 33;
 
-    /** Of a store whose place cannot be told. */
+    /** Creates the identity of a store whose location is unknown. */
     public StoreIdentity(String databaseId, byte[] devicePublicKey) {
         this(databaseId, devicePublicKey, Residence.UNKNOWN);
     }

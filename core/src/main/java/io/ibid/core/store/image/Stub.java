@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store remembers in order to choose the {@link Author} of one document. Most documents need no stub: the store
- * writes them as the author of its epoch. Immutable.
+ * The state that a store needs in order to choose the {@link Author} of one document. Most documents need no stub: the
+ * store writes them as the author of its epoch. Immutable.
  *
- * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an
+ * <p>Every actor stays in the document's version vector for ever, so the stub keeps their number down. After an
  * eviction only this document gets a new author. Once the document has many actors, the store keeps its author across
  * epochs; and if it keeps evicting and rewriting the document, it keeps a copy to continue from. See
  * docs/internals/decisions/removal.md.
@@ -44,26 +44,27 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
 
     // ---- writing the document
 
-    /** The author of the store's last write of the document. */
+    /** Returns the author of the store's last write of the document. */
     public Author lastAuthor(Author epochAuthor) {
         return lineage == null ? epochAuthor : lineage.author();
     }
 
-    /** The author that may write the document, given the events that it has now. */
+    /** Returns the author that may write the document, given the events that it has now. */
     public Author author(VersionVector document, Author epochAuthor) {
         Author last = lastAuthor(epochAuthor);
         return copy == null && last.needsSuccessor(document, ownHlc) ? last.successor() : last;
     }
 
     /**
-     * The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none.
+     * Returns the kept copy, which must be merged into the document before {@link #author} writes it; null if there is
+     * none.
      */
     public @Nullable Delta keptDocument() {
         return copy == null ? null : DeltaCodec.decode(copy);
     }
 
     /**
-     * The stub after a local write.
+     * Returns the stub after a local write.
      *
      * @param before the document's version vector before the write
      */
@@ -80,16 +81,19 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
                 : this;
     }
 
-    /** The stub once the document is stored with these events: a remote peer may have brought back what was evicted. */
+    /**
+     * Returns the stub once the document is stored with these events. A remote peer may have brought back the evicted
+     * events.
+     */
     public Stub afterMerge(Supplier<VersionVector> document, Author epochAuthor) {
         return ownHlc != 0 && lastAuthor(epochAuthor).hasEvent(document.get(), ownHlc)
                 ? new Stub(0, lineage, null)
                 : this;
     }
 
-    // ---- forgetting the document
+    // ---- evicting or purging the document
 
-    /** The stub after a document with these events was evicted or purged. */
+    /** Returns the stub after a document with these events was evicted or purged. */
     public Stub afterForgetting(VersionVector document, Author epochAuthor, int opening) {
         // While discarded events are missing, the store has written nothing since, and the stub stands for all of its
         // events.
@@ -114,8 +118,8 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     }
 
     /**
-     * The stub in the next epoch. Its author has written nothing yet, so only a stub that spares a crowded document an
-     * actor stays.
+     * Returns the stub for the next epoch. That epoch's author has written nothing yet, so a stub stays only if it
+     * spares a crowded document an actor.
      */
     public Stub inNextEpoch() {
         boolean isKept = copy != null

@@ -13,7 +13,7 @@ public final class Stubs {
 
     private Stubs() {}
 
-    /** How many stubs a new epoch would remove. */
+    /** Returns the number of stubs that a new epoch would remove. */
     public static int count(Snapshot snapshot) {
         int count = 0;
         try (Cursor cursor = scan(snapshot)) {
@@ -35,7 +35,10 @@ public final class Stubs {
         return clear(snapshot, batch, stub -> stub.inNextEpoch().isEmpty());
     }
 
-    /** An entry stays without its stub while remote peers still have to be told of the eviction. */
+    /**
+     * Removes obsolete stubs. An entry stays without its stub while the eviction must still be reported to remote
+     * peers.
+     */
     private static int clear(Snapshot snapshot, Batch batch, Predicate<Stub> isObsolete) {
         int removed = 0;
         try (Cursor cursor = scan(snapshot)) {

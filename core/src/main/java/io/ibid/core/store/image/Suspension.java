@@ -6,12 +6,12 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * Marks a retained copy that acknowledgements may pass without delivering it: it was refused, or a login has hidden it.
- * Such a copy holds back its own commits, and is not merged with a version that a remote peer sends. The mark goes with
- * the copy.
+ * Marks a retained copy that acknowledgements may pass without delivering it: a remote peer has rejected it, or a login
+ * has hidden it. Such a copy holds back its own commits, and is not merged with a version that a remote peer sends. The
+ * mark is removed with the copy.
  *
  * @param after the copy's changes have later commits than this one
- * @param upTo and none later than this one
+ * @param upTo the copy has no change after this commit
  * @param wasVisible whether only a login has hidden the document, so that a later login shows it again
  */
 public record Suspension(long after, long upTo, boolean wasVisible) {

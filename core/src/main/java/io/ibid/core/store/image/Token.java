@@ -1,11 +1,11 @@
 package io.ibid.core.store.image;
 
 /**
- * A resume token: what this store has of a sender, in the words of {@code sync}. It is written in the batch of the data
- * that it speaks of, so it is exact. Immutable.
+ * A resume token, which records how much of a sender's history this store has. It is written in the same batch as the
+ * data that it describes, so it is exact. Immutable.
  *
- * @param ownCommit this store's commit with which it was written
- * @param bytes opaque to the store; owned by this record
+ * @param ownCommit this store's commit with which the token was written
+ * @param bytes encoded by {@code sync} and opaque to the store; owned by this record
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Token(long ownCommit, byte[] bytes) {}

@@ -22,13 +22,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment contents that this store must still deliver, as of one snapshot. An entry is written with the commit
- * that adds a token, and counts as a reference even after the document is evicted. It goes when a receipt arrives, when
- * a change that drops the token is delivered or needs no delivery, or when the application gives the document up.
+ * The blobs that this store must still deliver, as of one snapshot. An entry is written with the commit that adds a
+ * token, and counts as a reference even after the document is evicted. It is removed when a remote peer confirms the
+ * blob, when a change that drops the token is delivered or needs no delivery, or when the application discards the
+ * document.
  *
- * <p>Each entry is stored under three keys with the same value: by content, by document, and by collection and commit.
- * The keys have the collection's name, so that a transaction can remove an entry of a collection that has no number
- * yet.
+ * <p>Each entry is stored under three keys with the same value: by blob, by document, and by collection and commit. The
+ * keys have the collection's name, so that a transaction can remove an entry of a collection that has no number yet.
  */
 public final class UndeliveredContents {
     private final Image image;
@@ -51,7 +51,7 @@ public final class UndeliveredContents {
             return out.fixed64(newest.hlc()).bytes(newest.actor().bytes());
         }
 
-        /** Whether the record has seen this version, and has no token of the content. */
+        /** Whether the record has seen this version, and has no token of the blob. */
         public boolean isDroppedBy(@Nullable Record record, AttachmentId id) {
             return record != null
                     && record.vv().covers(newest)
@@ -60,10 +60,10 @@ public final class UndeliveredContents {
     }
 
     /**
-     * One document's token for an undelivered content.
+     * One document's token for an undelivered blob.
      *
-     * @param commit the local commit that added the token, which is not synced until the content is; 0 if no commit
-     *     waits for it
+     * @param commit the local commit that added the token, which is not synced until the blob is; 0 if no commit waits
+     *     for it
      * @param version a version of the document that has the token
      * @param author the user who was logged in at that commit; empty for none
      */
@@ -78,8 +78,8 @@ public final class UndeliveredContents {
         }
 
         /**
-         * The row of {@code system:losses} for a content that is gone. Where no commit waits for it, a server may well
-         * have it.
+         * Returns the row of {@code system:losses} for a blob that is gone. If no commit waits for the blob, a server
+         * may still have it.
          */
         public Loss loss(String detail) {
             return new Loss(
@@ -114,7 +114,7 @@ public final class UndeliveredContents {
             return version.write(out).text(author);
         }
 
-        /** Reads a stored value behind its commit. */
+        /** Reads a stored value. The reader must be positioned after the commit. */
         public static Entry read(ByteReader in) {
             Entry entry = new Entry(
                     AttachmentId.of(in.bytes(AttachmentId.LENGTH)),
@@ -148,28 +148,28 @@ public final class UndeliveredContents {
         return value == null ? null : decode(key, value);
     }
 
-    /** The first accepted entry of a content, or null. */
+    /** Returns a blob's first entry that passes the filter, or null. */
     public @Nullable Entry first(AttachmentId id, Predicate<Entry> accepts) {
         byte[] prefix = Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id);
         return first(prefix, Keys.after(prefix), accepts);
     }
 
-    /** The oldest accepted entry of a collection whose commit is at least this one, or null. */
+    /** Returns a collection's oldest entry that passes the filter and has at least this commit, or null. */
     public @Nullable Entry oldest(String collection, long fromCommit, Predicate<Entry> accepts) {
         return first(commitPrefix(collection, fromCommit).toByteArray(), endOf(collection), accepts);
     }
 
     /**
-     * The next entries, by collection and then by commit.
+     * Returns the next entries, by collection and then by commit.
      *
-     * @param last the entry before them; null to start with the first
+     * @param last the entry after which to start; null starts at the first
      */
     public List<Entry> after(@Nullable Entry last, int max) {
         byte[] table = Keys.attachments(Keys.UNDELIVERED_BY_COMMIT);
         return list(last == null ? table : Keys.after(last.commitKey()), Keys.after(table), max);
     }
 
-    /** The collections with entries. Reads one row for each. */
+    /** Returns the collections with entries. Reads one row for each. */
     public List<String> collections() {
         byte[] table = Keys.attachments(Keys.UNDELIVERED_BY_COMMIT);
         List<String> collections = new ArrayList<>();
@@ -181,7 +181,7 @@ public final class UndeliveredContents {
         return collections;
     }
 
-    /** The entries of one document. */
+    /** Returns the entries of one document. */
     public List<Entry> of(DocumentKey document) {
         byte[] prefix = documentPrefix(document).toByteArray();
         return list(prefix, Keys.after(prefix), Integer.MAX_VALUE);
@@ -217,12 +217,12 @@ public final class UndeliveredContents {
 
     /**
      * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its
-     * content is here. So does one that it writes again, since the server may have erased the content after a
+     * blob is here. So does a token that the commit writes again, since the server may have erased the blob after a
      * concurrent deletion. A token that a local commit drops keeps its entry, because that change may never be
      * delivered.
      *
      * @param localCommit 0 for a version from a remote peer
-     * @param old the contents that the document has referred to until now
+     * @param old the blobs that the document has referred to until now
      * @param before the version that the commit has changed, or null
      * @param mayHaveTokens false if the new version certainly has none
      */
@@ -258,7 +258,10 @@ public final class UndeliveredContents {
         return user != null && user.loggedOutAt() == LoginTable.LOGGED_IN ? user.id() : "";
     }
 
-    /** An entry that an evicted version has left keeps its commit, which still waits for the content. */
+    /**
+     * Adds an entry. If an evicted version has left one, its commit is kept, because that commit still waits for the
+     * blob.
+     */
     private void add(Batch batch, Entry added) {
         Entry earlier = get(added.id, added.document);
         Entry entry = added;
@@ -271,7 +274,7 @@ public final class UndeliveredContents {
         entry.keys().forEach(key -> batch.put(key, value));
     }
 
-    /** The tokens whose entries these side puts remove. */
+    /** Returns the tokens whose entries these side puts remove. */
     public static List<Reference> removedBy(List<SidePut> puts) {
         return puts.stream()
                 .filter(put -> put.value() == null
@@ -284,8 +287,8 @@ public final class UndeliveredContents {
     // ---- audits
 
     /**
-     * Whether entries were made for all contents that were here when the store first met this occasion, such as a
-     * server's store.
+     * Whether entries were made for all blobs that were here when this occasion first arose. An occasion is, for
+     * example, a server's store id.
      */
     public boolean wasAudited(byte[] occasion) {
         return image.snapshot().get(audit(occasion).key()) != null;

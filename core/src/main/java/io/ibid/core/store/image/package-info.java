@@ -1,11 +1,11 @@
 /**
- * The store behind one batch: a snapshot, and how its tables are read.
+ * The state of the store after one batch: a snapshot, and the classes that read its tables.
  *
- * <p>{@link io.ibid.core.store.image.Image} is where all of them meet. What stands beside the documents has a class of
- * its own here: changes in their order, the commit chain, resume tokens, acknowledgements, evictions, attachments,
- * indexes, metadata.
+ * <p>{@link io.ibid.core.store.image.Image} is the entry point. Each table other than the documents has a class here:
+ * the change index, the commit chain, resume tokens, acknowledgements, evictions, attachments, indexes and metadata.
  *
- * <p>Read by every other subpackage; nothing here decides or writes a batch.
+ * <p>Every other subpackage but {@code record} reads through these classes. Nothing here decides a change or writes to
+ * the storage.
  */
 @NullMarked
 package io.ibid.core.store.image;

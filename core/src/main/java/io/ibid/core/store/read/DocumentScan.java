@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The visible documents of a collection, or of a range of it, in the order of their ids or backwards. Holds the
- * snapshot until closed. One thread.
+ * Scans the visible documents of a collection, or of a range of it, by ascending or descending id. Holds the snapshot
+ * until it is closed. Confined to one thread.
  */
 public final class DocumentScan implements Rows {
-    /** Enough for most documents; it grows for the others. */
+    /** The initial size of the reused buffer. It suffices for most documents, and grows for the others. */
     private static final int BYTES = 1024;
 
     private final Published snapshot;
@@ -53,7 +53,7 @@ public final class DocumentScan implements Rows {
         return record == null ? null : record.row(typing);
     }
 
-    /** Tests the rows in one array; only those that pass get one of their own. */
+    /** Tests each row in a reused buffer, and copies only the rows that pass. */
     @Override
     public @Nullable Row next(Predicate<Row> test) {
         Cursor records = cursor;
@@ -75,7 +75,7 @@ public final class DocumentScan implements Rows {
         return null;
     }
 
-    /** The next record, tombstones and husks included. */
+    /** Returns the next record, tombstones and husks included. */
     @Nullable
     public Record nextRecord() {
         if (closed || cursor == null || !cursor.next()) {

@@ -10,8 +10,8 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Guesses how many entries a span has: counts them while they are few, and beyond that takes the span's share of the
- * index's weight in the storage. Stateless.
+ * Estimates the number of index entries in a span. It counts them up to a limit. Beyond that, it scales the number of
+ * documents by the span's share of the index's size in the storage. Stateless.
  */
 final class EntryEstimate {
 

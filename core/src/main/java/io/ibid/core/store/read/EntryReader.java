@@ -17,7 +17,10 @@ import io.ibid.core.value.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What a statement sees of the entries of an index, and of the documents behind them, at one moment. One thread. */
+/**
+ * Reads the entries of an index, and their documents, as one statement sees them in one snapshot. Confined to one
+ * thread.
+ */
 final class EntryReader {
 
     private final Image image;
@@ -46,7 +49,7 @@ final class EntryReader {
         return index.format();
     }
 
-    /** Of the statement that reads. */
+    /** Returns the limits of the reading statement. */
     WorkLimits limits() {
         return limits;
     }
@@ -55,7 +58,7 @@ final class EntryReader {
         return typing;
     }
 
-    /** Whether a field may look otherwise than to statements that declare nothing. */
+    /** Whether the typing may change how a field looks, compared with a statement that declares nothing. */
     static boolean affects(Typing typing, Path path) {
         if (DocumentEntries.isOfId(path)) {
             return false;
@@ -71,19 +74,19 @@ final class EntryReader {
         return false;
     }
 
-    /** Whether any key of the index may look otherwise than to statements that declare nothing. */
+    /** Whether the typing {@linkplain #affects affects} any key of the index. */
     boolean isAffected() {
         return isAffected;
     }
 
-    /** Whether the statement does not see the entry, whatever is in the document. */
+    /** Whether the entry's flags alone show that the statement does not see it. */
     boolean isUnseen(Entry entry) {
         int flags = entry.flags();
         return flags != 0
                 && (((flags & Entry.HUSK) != 0 && settings.hideHusks()) || (!isAffected && (flags & Entry.OTHER) != 0));
     }
 
-    /** Whether the entry says what the statement sees, so that the document need not be asked. */
+    /** Whether the entry has exactly the values that the statement sees, so that the document need not be read. */
     boolean isCertain(Entry entry) {
         int flags = entry.flags();
         if ((flags & Entry.CUT) != 0) {
@@ -92,12 +95,12 @@ final class EntryReader {
         return !isAffected || ((flags & Entry.TYPED) == 0 && typing.declared().isEmpty());
     }
 
-    /** The document of an entry. */
+    /** Returns the document of an entry. */
     Record record(Entry entry) {
         return record(entry.key(), entry.idAt());
     }
 
-    /** The document whose id stands in a key from {@code idAt} on. */
+    /** Returns the document whose id begins at {@code idAt} in a key. */
     private Record record(byte[] key, int idAt) {
         byte[] stored = new byte[documents.length + key.length - idAt];
         System.arraycopy(documents, 0, stored, 0, documents.length);
@@ -109,7 +112,7 @@ final class EntryReader {
         return image.record(stored, index.shape().collection(), documents.length, value);
     }
 
-    /** The document of an entry as the statement sees it; null when it does not. */
+    /** Returns an entry's document as the statement sees it, or null if it is invisible. */
     @Nullable
     Found find(Entry entry) {
         Record record = record(entry);
@@ -121,12 +124,12 @@ final class EntryReader {
         return Found.of(format(), record(id, 0), typing);
     }
 
-    /** Whether it is this entry under which the statement finds the document. */
+    /** Whether this is the entry under which the statement finds the document. */
     boolean isEntryOf(Entry entry, Found found) {
         return Arrays.equals(entry.key(), key(found));
     }
 
-    /** Whether the document has no entry with what the statement sees of it. */
+    /** Whether the document has no entry with the values that the statement sees. */
     boolean isStray(Found found) {
         if (!index.shape().includeMissing() && found.values().getFirst() instanceof Value.Missing) {
             return false;
@@ -146,7 +149,10 @@ final class EntryReader {
         return writer.finish(found.record().id(), 0).key();
     }
 
-    /** Whether what a statement sees at a key may be something that no entry has, beside MISSING. */
+    /**
+     * Whether the statement declares a field inside this key, so that it may see a value other than MISSING which no
+     * entry has.
+     */
     boolean looksInside(IndexShape.Key key) {
         for (Path declared : typing.declared().keySet()) {
             if (declared.startsWith(key.path()) && declared.depth() > key.path().depth()) {

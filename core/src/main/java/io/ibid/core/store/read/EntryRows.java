@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that stand in a span of an index with what the statement sees of them. Nothing but the entries is read
- * where these say all. Holds the snapshot until closed. One thread.
+ * Scans the documents in a span of an index, with the values that the statement sees. A document is read only if its
+ * entry does not suffice. Holds the snapshot until it is closed. Confined to one thread.
  *
- * <p>Entries whose values were cut off stand together in groups, one per beginning, unsorted within; each group is
- * sorted when it comes.
+ * <p>Entries with truncated values form one group for each prefix, and are unordered within it. Each group is sorted
+ * when the scan reaches it.
  */
 final class EntryRows implements FoundRows {
 
@@ -30,7 +30,7 @@ final class EntryRows implements FoundRows {
     private SpanRange range;
     private final boolean reverse;
     private Cursor cursor;
-    /** Whether the cursor scans the whole index, so that the end of the span is to be seen here. */
+    /** Whether the cursor covers the whole index, so that this class must detect the end of the span. */
     private boolean roaming;
 
     private boolean beyond;
@@ -91,7 +91,7 @@ final class EntryRows implements FoundRows {
         return false;
     }
 
-    /** Only forwards: that is how joins read. */
+    /** Moves to another span. Only forward scans support this, because joins read only forwards. */
     @Override
     public boolean reset(Span span) {
         if (closed || reverse) {
@@ -121,7 +121,7 @@ final class EntryRows implements FoundRows {
         return Corruption.read(key, () -> reader.format().read(key, value));
     }
 
-    /** The entries that begin like this; the scan the others continues beyond them. */
+    /** Sorts the entries that have this prefix, and moves the main cursor past them. */
     private SortedRows openGroup(byte[] prefix) {
         byte[] end = Keys.after(prefix);
         byte[] from = Arrays.compareUnsigned(prefix, range.from()) > 0 ? prefix : range.from();

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A document as a statement sees it that reads an index.
+ * A document as it is seen by a statement that reads an index.
  *
  * @param row the document under the statement's typing
- * @param values of the keys of the index
- * @param wholeKey where it belongs in the index
+ * @param values the values of the index's keys
+ * @param wholeKey the document's position in the index, without truncation
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Found(Record record, Row row, List<Value> values, byte[] wholeKey) {

@@ -20,7 +20,7 @@ public final class IdRange {
         this.idAt = idAt;
     }
 
-    /** @param ids of a single key */
+    /** @param ids a span over the single key {@code _id} */
     static IdRange of(int collection, Span ids) {
         byte[] prefix = Keys.documents(collection);
         byte[] end = Keys.after(prefix);
@@ -33,7 +33,9 @@ public final class IdRange {
         return new IdRange(from, to, prefix.length);
     }
 
-    /** Where the range begins, or ends, at a bound: in front of the keys that begin with its value, or behind them. */
+    /**
+     * Returns the range's start or end for a bound: either before or after all keys that begin with the bound's value.
+     */
     private static byte[] bound(byte[] prefix, Span.@Nullable Bound bound, boolean low, byte[] otherwise) {
         if (bound == null) {
             return otherwise;
@@ -56,7 +58,7 @@ public final class IdRange {
         return to;
     }
 
-    /** Where the id begins in the keys. */
+    /** Returns the offset of the id in the keys. */
     int idAt() {
         return idAt;
     }
@@ -65,12 +67,12 @@ public final class IdRange {
         return Arrays.compareUnsigned(from, to) >= 0;
     }
 
-    /** The least key of the range in a table whose keys are this prefix and an ordered id. */
+    /** Returns the least key of the range in a table whose keys are this prefix and an ordered id. */
     public byte[] from(byte[] prefix) {
         return withPrefix(prefix, from);
     }
 
-    /** The least key behind the range in such a table. */
+    /** Returns the least key after the range in such a table. */
     public byte[] to(byte[] prefix) {
         return to.length <= idAt ? Keys.after(prefix) : withPrefix(prefix, to);
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The rows of {@code system:indexes}. Stateless. */
+/** Lists the rows of {@code system:indexes}. Stateless. */
 final class IndexListing {
 
     private IndexListing() {}

@@ -5,7 +5,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 
-/** Two sorted sequences as one. One thread. */
+/** Merges two sorted sequences of rows. Confined to one thread. */
 public final class MergedRows implements FoundRows {
 
     private final FoundRows one;

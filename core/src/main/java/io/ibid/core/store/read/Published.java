@@ -32,9 +32,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as it was behind one commit. What {@code Store.published} gives out is durable: nothing in it can be taken
- * back by a power cut. May be read by any number of threads at once. Counted: whoever acquires it closes it once, and
- * the last one releases the snapshot.
+ * The state of the store after one commit. A state from {@code Store.published} is durable, so no power cut can undo
+ * it. Any number of threads may read it at once. It is reference counted: each holder closes it once, and the last one
+ * releases the snapshot.
  */
 public final class Published implements AutoCloseable {
 
@@ -58,7 +58,7 @@ public final class Published implements AutoCloseable {
         return image;
     }
 
-    /** The newest commit in it, 0 for none. */
+    /** Returns the state's newest commit, or 0 if there is none. */
     public long commitId() {
         return image.head().commit();
     }
@@ -67,7 +67,9 @@ public final class Published implements AutoCloseable {
         return image.identity().storeId();
     }
 
-    /** How many documents a collection has; looked up once, for who plans a statement asks every time. */
+    /**
+     * Returns the number of documents in a collection. It is cached, because the planner needs it for every statement.
+     */
     Metadata.Count count(String collection) {
         Metadata.Count known = counts.get(collection);
         if (known == null) {
@@ -79,7 +81,10 @@ public final class Published implements AutoCloseable {
         return known;
     }
 
-    /** What statements read. Its cursors hold this snapshot by themselves; the source does not. */
+    /**
+     * Returns the source from which statements read. Each of its cursors holds this snapshot open, but the source
+     * itself does not.
+     */
     public Source source(ReadSettings settings) {
         return snapshotSource(settings);
     }
@@ -92,24 +97,26 @@ public final class Published implements AutoCloseable {
         return systemRows;
     }
 
-    /** What a read-only transaction gets: every mutation is refused with {@code store/transaction-read-only}. */
+    /**
+     * Returns what a read-only transaction gets: every mutation is refused with {@code store/transaction-read-only}.
+     */
     public Target readOnlyTarget(ReadSettings settings) {
         return new ReadOnlyTarget(source(settings));
     }
 
-    /** What the store has of a document, tombstone or not; null for nothing. */
+    /** Returns the stored record of a document, which may be a tombstone, or null if there is none. */
     public @Nullable Record record(DocumentKey key) {
         return image().record(key);
     }
 
-    /** The document, or else the present user's retained copy; null for neither. */
+    /** Returns the document, or else the present user's retained copy; null for neither. */
     public @Nullable Record recordOrRetained(DocumentKey key) {
         Record record = record(key);
         return record == null ? retained().get(key) : record;
     }
 
     /**
-     * The evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this
+     * Returns the evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this
      * snapshot is open.
      */
     public RetainedDocuments retained() {
@@ -124,8 +131,8 @@ public final class Published implements AutoCloseable {
     /**
      * Scans the changes of some collections from a position on, each document once, at its newest change.
      *
-     * @param collections null: all that do not begin with two underscores
-     * @param afterDocument the last document of {@code afterCommit} that is behind the position; null: all of them are
+     * @param collections null for all user collections
+     * @param afterDocument the last document of {@code afterCommit} to skip; null skips the whole commit
      */
     public ChangeScan changes(
             @Nullable SortedSet<String> collections, long afterCommit, @Nullable DocumentKey afterDocument) {
@@ -138,25 +145,26 @@ public final class Published implements AutoCloseable {
     }
 
     /**
-     * The documents evicted after a commit, oldest first, those that have come back included. Reads the whole table of
-     * evictions.
+     * Returns the documents that were evicted after a commit, oldest first, including those that have come back. Reads
+     * the whole table of evictions.
      *
-     * @param max how many at most; where there are more, any of them
+     * @param max the most to return; if there are more, the choice is arbitrary
      */
     public List<DocumentKey> evictedAfter(long commit, int max) {
         return image().evictedAfter(commit, max);
     }
 
     /**
-     * The first four bytes of the commit chain at a commit, big-endian; 0 for commit 0, empty for a commit that is not
-     * ours or whose part of the chain was dropped.
+     * Returns the first four bytes of the commit chain at a commit, big-endian; 0 for commit 0, empty for a commit that
+     * this store does not have or whose part of the chain was dropped.
      */
     public OptionalInt chainTail(long commit) {
         return image().chainTail(commit);
     }
 
     /**
-     * Those of the collections of which tombstones newer than the commit were forgotten; null: all user collections.
+     * Returns those of the collections in which tombstones newer than the commit were purged. Null stands for all user
+     * collections.
      */
     public List<String> reapedSince(long commit, @Nullable SortedSet<String> collections) {
         List<String> reaped = new ArrayList<>();
@@ -168,56 +176,60 @@ public final class Published implements AutoCloseable {
         return reaped;
     }
 
-    /** The resume token for a sender, or null. */
+    /** Returns the resume token for a sender, or null. */
     public @Nullable Token token(StoreId sender) {
         return image().token(sender);
     }
 
-    /** All resume tokens, by sender. */
+    /** Returns all resume tokens, by sender. */
     public SortedMap<StoreId, Token> tokens() {
         return image().tokens();
     }
 
     /**
-     * The documents of which a remote peer has shown an older version and has not acknowledged ours since, at most so
-     * many.
+     * Returns up to {@code max} documents of which a remote peer has sent an older version, and has not acknowledged
+     * the newer one since.
      */
     public List<DocumentKey> repairs(StoreId remote, int max) {
         return image().repairs(remote, max);
     }
 
-    /** Whether a document has a token of this content, be it in a value that is not shown. */
+    /** Whether a document has a token of this blob, even in a value that is not shown. */
     public boolean isReferenced(AttachmentId id) {
         return References.exist(image(), id);
     }
 
     /**
-     * Up to {@code max} of the contents that documents refer to, in the order of their ids; {@code after} is null for
-     * the first ones.
+     * Returns up to {@code max} of the blobs that documents refer to, in the order of their ids. A null {@code after}
+     * starts at the first.
      */
     public List<AttachmentId> referenced(@Nullable AttachmentId after, int max) {
         return References.contents(image(), after, max);
     }
 
-    /** Whether this document has a token of this content. */
+    /** Whether this document has a token of this blob. */
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)
                 || new UndeliveredContents(image()).get(id, key) != null
                 || RetainedDocuments.references(retained().copies(key)).contains(id);
     }
 
-    /** Some document with a token of this content in one of the accepted collections; null if there is none. */
+    /**
+     * Returns any document with a token of this blob in a collection that passes the filter, or null if there is none.
+     */
     public @Nullable DocumentKey reference(AttachmentId id, Predicate<String> collections) {
         return References.first(image(), id, collections, document -> true);
     }
 
-    /** The store whose unit brought the document's current version; null if it was changed here, or is not here. */
+    /**
+     * Returns the store whose unit brought the document's current version; null if it was changed here, or is not here.
+     */
     public @Nullable StoreId origin(DocumentKey key) {
         ChangeEntry change = lastChange(key);
         return change == null ? null : change.origin();
     }
 
-    /** The document's entry in the change index; null if neither the document nor its tombstone is here. */
+    /** Returns the document's entry in the change index; null if neither the document nor its tombstone is here. */
     public @Nullable ChangeEntry lastChange(DocumentKey key) {
         Record record = record(key);
         if (record == null) {
@@ -229,12 +241,12 @@ public final class Published implements AutoCloseable {
         return new ChangeEntry(record.commit(), key, false, origin);
     }
 
-    /** What is known of the remote peers so far, by device key. */
+    /** Returns the stored state of each remote peer, ordered by device key. */
     public List<Acknowledgement> acknowledgements() {
         return image().acknowledgements();
     }
 
-    /** The names of all collections that were ever written to, in the order of their first use. */
+    /** Returns the names of all collections that were ever written to, in the order of their first use. */
     public List<String> collections() {
         List<String> collections = new ArrayList<>();
         for (int number = 1; number <= image().collections(); number++) {
@@ -243,7 +255,7 @@ public final class Published implements AutoCloseable {
         return collections;
     }
 
-    /** One more holder; it closes what it gets. Only for those who know that it is open. */
+    /** Adds a holder, which must close the result. The caller must know that the state is still open. */
     public Published acquire() {
         if (!tryAcquire()) {
             throw closed();

@@ -11,7 +11,9 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** What statements of a read-only transaction see: they read, and are refused as soon as they write. Immutable. */
+/**
+ * The target of a read-only transaction's statements. It serves their reads, and rejects their first write. Immutable.
+ */
 record ReadOnlyTarget(Source source) implements Target {
 
     @Override

@@ -1,7 +1,7 @@
 package io.ibid.core.store.read;
 
 /**
- * How documents are looked at.
+ * The settings that decide which documents are visible.
  *
  * @param hideHusks {@code hide_husked_documents}: fields that survived a concurrent DELETE do not make a document
  *     visible

@@ -6,8 +6,8 @@ import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a snapshot has of one collection, tombstones and husks included, in the order of ids. Holds the snapshot
- * until closed. One thread.
+ * Scans all records of one collection in the order of their ids, including tombstones and husks. Holds the snapshot
+ * until it is closed. Confined to one thread.
  */
 public final class RecordScan implements AutoCloseable {
     private final DocumentScan scan;
@@ -17,7 +17,7 @@ public final class RecordScan implements AutoCloseable {
         this.scan = new DocumentScan(snapshot, collection, all, false, ReadSettings.SHOWN, Typing.FLEXIBLE);
     }
 
-    /** The next record, or null at the end. */
+    /** Returns the next record, or null at the end. */
     public @Nullable Record next() {
         return scan.nextRecord();
     }

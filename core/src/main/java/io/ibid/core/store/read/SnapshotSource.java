@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What statements read of one snapshot. Immutable; any thread. */
+/** Serves the reads of statements from one snapshot. Immutable and thread-safe. */
 public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRows systemRows) implements Source {
 
     @Override

@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts documents that an index does not have in order: long values that begin alike, and fields that a typing hides.
- * One thread.
+ * Confined to one thread.
  *
- * <p>One scan collects a {@link Position} of bounded size for each document, and each document is read again when its
- * turn comes. If the positions need more than half of the statement's memory, the scan keeps the first ones and is
+ * <p>One scan collects a {@link Position} of bounded size for each document, and each document is read again when it is
+ * returned. If the positions need more than half of the statement's memory, the scan keeps the first ones and is
  * repeated for the rest.
  */
 final class SortedRows extends StandingRows {
-    /** Memory is reserved in steps of this size. The first step is free, so small sorts never ask. */
+    /** Memory is reserved in steps of this size. The first step is free, so small sorts reserve nothing. */
     private static final int STEP_BYTES = 64 << 10;
 
-    /** A position, its two arrays and its node in the tree. */
+    /** The heap size of a position, its two arrays and its node in the tree. */
     private static final int OVERHEAD_BYTES = 112;
 
-    /** Gives the same documents every time, in any order, each at least once. */
+    /** A scan that yields the same documents every time, in any order, and each at least once. */
     @FunctionalInterface
     interface Scan {
         void forEach(Consumer<Found> sink);
@@ -54,13 +54,13 @@ final class SortedRows extends StandingRows {
     private final Comparator<Position> order;
     private final TreeSet<Position> kept;
 
-    /** The first key that the scan gave. */
+    /** The first key that the scan yielded. */
     private byte @Nullable [] reference;
 
-    /** The document that the scan gave last, which need not be read again. */
+    /** The document that the scan yielded last, which need not be read again. */
     private @Nullable Loaded newest;
 
-    /** Everything up to here has been returned. */
+    /** The last position that was returned; null before the first. */
     private @Nullable Position returned;
 
     /** The first position that the last scan left out. Everything between {@link #returned} and this one is kept. */
@@ -118,7 +118,10 @@ final class SortedRows extends StandingRows {
         }
     }
 
-    /** Leaves at least as much memory to the rest of the statement as it takes. */
+    /**
+     * Whether the kept positions fit into memory. The sort leaves at least as much to the rest of the statement as it
+     * takes.
+     */
     private boolean fits() {
         if (QueryThreshold.INDEX_SORT_BYTES.isExceededBy(keptBytes)) {
             return false;
@@ -159,7 +162,10 @@ final class SortedRows extends StandingRows {
         return Arrays.compareUnsigned(load(a).wholeKey(), load(b).wholeKey());
     }
 
-    /** Also its order against every key that follows the reference for longer. */
+    /**
+     * Compares a position with the reference. The result also holds against every key that shares a longer prefix with
+     * the reference.
+     */
     private int compareToReference(Position position) {
         return position.rest.length == 0
                 ? -1

@@ -5,7 +5,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** Rows that have the whole document they stand on. One thread. */
+/** Rows that hold their whole current document. Confined to one thread. */
 public abstract class StandingRows implements FoundRows {
     private @Nullable Found current;
 

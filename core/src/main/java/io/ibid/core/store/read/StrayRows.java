@@ -12,16 +12,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that belong to a span for a statement that declares types or reads in strict mode, and have no entry
- * there.
+ * Finds the <i>strays</i> of a span: documents that belong to it for a statement that declares types or reads in strict
+ * mode, but have no entry there.
  *
- * <p>Such a statement may see a field as MISSING that has a value, of another type: that is true of nearly every pair
- * of field and type, so there are no entries for it. A scan whose span has MISSING in it therefore looks at all entries
- * that agree with it in the keys before: what the statement sees at these it finds as values of entries, because there
- * is one for each combination of variants. In strict mode most entries say themselves that nothing is hidden behind
- * them, so this costs a scan and no look into documents.
+ * <p>Such a statement sees a field as MISSING if its value has another type. That applies to nearly every pair of field
+ * and type, so the index has no entries for it. If the span includes MISSING for a key, the scan therefore examines all
+ * entries that match the span in the preceding keys. That finds every candidate, because the index has an entry for
+ * each combination of variants. In strict mode the flags of most entries show that nothing is hidden, so the cost is a
+ * scan of the index without reading documents.
  *
- * <p>Loose documents have not all their combinations as entries, and are looked at in any case. Stateless.
+ * <p>A <i>loose</i> document lacks entries for some of its combinations, and is always examined. Stateless.
  */
 final class StrayRows {
 
@@ -55,7 +55,7 @@ final class StrayRows {
         }
     }
 
-    /** The entries of all documents that may be strays but are not loose; null when there are none. */
+    /** Returns the span with the entries of all possible strays that are not loose, or null if there can be none. */
     private static @Nullable Span candidates(EntryReader reader, Span span) {
         List<IndexShape.Key> keys = reader.format().shape().keys();
         int equal = span.equal().size();

@@ -9,28 +9,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One collection of the {@code system:} namespace: local, read-only, computed when read. Rows are asked for by any
- * thread.
+ * One collection of the {@code system:} namespace. It is local, computed on each read, and usually read-only. Any
+ * thread may read it.
  */
 public interface SystemCollection {
 
-    /** The name without {@code system:}. */
+    /** Returns the name without {@code system:}. */
     String name();
 
-    /** The rows as they are now, each with an {@code _id}. */
+    /** Returns the current rows, each with an {@code _id}. */
     List<Value.Struct> rows();
 
     /**
-     * Adds a row, where the collection lets statements do that.
+     * Adds a row, if the collection supports that.
      *
-     * @return its id; null when there is one like it and the policy is not {@link Target.Conflict#FAIL}
-     * @throws IbidException it does not, the row is not what it takes, or there is one like it
+     * @return the row's id, or null if an equal row exists and the policy is not {@link Target.Conflict#FAIL}
+     * @throws IbidException if the collection does not support inserts, the row is invalid, or an equal row exists
      */
     default @Nullable DocumentId insert(Value.Struct row, Target.Conflict policy) {
         throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "system:" + name() + " does not support INSERT");
     }
 
-    /** Removes a row, where the collection lets statements do that; false when there is none of that id. */
+    /** Removes a row, if the collection supports that. Returns false if there is no row with that id. */
     default boolean delete(DocumentId id) {
         return false;
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collections of the {@code system:} namespace: four of the store's own, and those that others have registered. Any
- * thread.
+ * The collections of the {@code system:} namespace: four of the store's own, and those that other components have
+ * registered. Thread-safe.
  */
 public final class SystemRows implements SystemTarget {
 
@@ -25,7 +25,7 @@ public final class SystemRows implements SystemTarget {
     private static final String COLLECTIONS = "collections";
     private static final String ALL_COLLECTIONS = "all_collections";
     private static final String INDEXES = "indexes";
-    /** The one internal collection that users are shown as theirs. */
+    /** The only internal collection that is listed among the user's collections. */
     private static final String FEATURE_FLAGS = "__feature_flags";
 
     /** Other names of some collections. */
@@ -39,7 +39,7 @@ public final class SystemRows implements SystemTarget {
 
     private final SortedMap<String, SystemCollection> registered = new ConcurrentSkipListMap<>(ValueOrder.KEYS);
 
-    /** The name of the collection that this name or alias means. */
+    /** Returns the name of the collection that this name or alias means. */
     public static String canonicalName(String given) {
         return ALIASES.getOrDefault(given, given);
     }
@@ -58,7 +58,7 @@ public final class SystemRows implements SystemTarget {
         return names;
     }
 
-    /** The rows of one of them at a moment; null when there is none of that name. */
+    /** Returns the rows of a system collection in a snapshot, or null if there is no collection of that name. */
     @Nullable
     List<Value.Struct> rows(String given, Published moment) {
         String name = canonicalName(given);

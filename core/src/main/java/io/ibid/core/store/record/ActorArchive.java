@@ -29,7 +29,7 @@ public final class ActorArchive implements Dictionary.Earlier<Actor> {
         this.storage = storage;
     }
 
-    /** The greatest archived number; 0 for none. */
+    /** Returns the greatest archived number; 0 for none. */
     static int size(Snapshot snapshot) {
         byte[] value = snapshot.get(SIZE);
         return value == null ? 0 : number(SIZE, value);

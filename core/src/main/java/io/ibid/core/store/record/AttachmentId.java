@@ -7,9 +7,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the content of an attachment: the letters EA and {@code SHA-256(0x02 || root || length)}, where root is the
- * hash of the tree over its chunks and length eight bytes, big-endian. In text 46 characters of base64url without
- * padding. Immutable.
+ * The id of an attachment's blob: the letters EA and {@code SHA-256(0x02 || root || length)}. Here root is the root of
+ * the hash tree over the blob's chunks, and length has eight bytes, big-endian. As a string, the id is 46 characters of
+ * base64url without padding. Immutable.
  */
 public final class AttachmentId implements Comparable<AttachmentId> {
     /** Length of {@link #bytes}. */
@@ -26,7 +26,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         this.bytes = bytes;
     }
 
-    /** The id of these 34 bytes; IllegalArgumentException when they are none. */
+    /** Returns the id of these 34 bytes. Throws IllegalArgumentException if they are no id. */
     public static AttachmentId of(byte[] bytes) {
         if (bytes.length != LENGTH || bytes[0] != PREFIX[0] || bytes[1] != PREFIX[1]) {
             throw new IllegalArgumentException("an attachment id must have " + LENGTH + " bytes and begin with EA");
@@ -34,7 +34,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         return new AttachmentId(bytes.clone());
     }
 
-    /** The id of a content by the hash of its tree. */
+    /** Returns the id of a blob, given the root of its hash tree and its length. */
     public static AttachmentId ofContent(byte[] root, long length) {
         MessageDigest sha256 = Sha256.digest();
         sha256.update(CONTENT);
@@ -51,7 +51,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         return new AttachmentId(bytes);
     }
 
-    /** The id of the text: 46 characters, or the 43 of the bare hash. Null for any other text. */
+    /** Parses an id of 46 characters, or the 43 of the bare hash. Returns null for any other string. */
     public static @Nullable AttachmentId parse(String text) {
         byte[] bytes;
         try {
@@ -69,7 +69,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         return isWhole ? new AttachmentId(bytes) : null;
     }
 
-    /** A new array. */
+    /** Returns a copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();
     }
@@ -89,7 +89,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         return Arrays.hashCode(bytes);
     }
 
-    /** 46 characters. */
+    /** Returns the 46 characters of the id. */
     @Override
     public String toString() {
         return TEXT.encodeToString(bytes);

@@ -4,8 +4,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an attachment's token looks like: {@code {id, len, metadata}}, the id being 46 or 43 characters of base64url.
- * Strict enough that no object of an application is taken for one by accident. Stateless.
+ * Builds and recognizes an attachment's token: {@code {id, len, metadata}}, where the id is 46 or 43 characters of
+ * base64url. The shape is strict enough that no object of an application is mistaken for a token. Stateless.
  */
 public final class AttachmentToken {
 
@@ -14,7 +14,7 @@ public final class AttachmentToken {
 
     private AttachmentToken() {}
 
-    /** The token in the form in which documents hold it. */
+    /** Returns the token in the form in which documents hold it. */
     public static Value.Struct of(AttachmentId id, long length, Value.Struct metadata) {
         return Value.Struct.builder()
                 .put("id", Value.of(id.toString()))
@@ -23,7 +23,7 @@ public final class AttachmentToken {
                 .build();
     }
 
-    /** The content that a token names; null when it is no token, or one that can name nothing. */
+    /** Returns the blob that a token names, or null if the value is no token or has an invalid id. */
     public static @Nullable AttachmentId idOf(Value value) {
         return is(value) && value instanceof Value.Struct token && token.get("id") instanceof Value.Text(String id)
                 ? AttachmentId.parse(id)

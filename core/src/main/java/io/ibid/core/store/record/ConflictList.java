@@ -9,7 +9,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The result of {@code conflicts(document)}: the fields that have different concurrent values. One use. */
+/** The result of {@code conflicts(document)}: the fields that have different concurrent values. Used once. */
 final class ConflictList {
     private final Document document;
     private final List<Value> entries = new ArrayList<>();
@@ -18,7 +18,7 @@ final class ConflictList {
         this.document = record.document();
     }
 
-    /** An array of {@code {path, values}}, or MISSING when no field has a conflict. */
+    /** Returns an array of {@code {path, values}}, or MISSING when no field has a conflict. */
     static Value of(Record record) {
         if (record.vv().size() < 2) {
             return Value.MISSING; // a conflict takes two actors

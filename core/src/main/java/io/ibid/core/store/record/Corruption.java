@@ -7,7 +7,7 @@ import io.ibid.core.value.MalformedException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what is wrong with stored bytes into an error that names the key. Stateless. */
+/** Turns a decoding failure of stored bytes into an error that names the key. Stateless. */
 public final class Corruption {
 
     private Corruption() {}
@@ -17,7 +17,7 @@ public final class Corruption {
                 ErrorCode.STORE_CORRUPT, "The store's entry " + name(key) + " is corrupt: " + problem, cause);
     }
 
-    /** A key for people: the table's letter, then hexadecimal. */
+    /** Formats a key for messages: the table's letter, and the rest in hexadecimal. */
     public static String name(byte[] key) {
         return key.length == 0 ? "(empty key)" : (char) key[0] + " " + Hex.format(key, 1, key.length);
     }
@@ -28,12 +28,12 @@ public final class Corruption {
         }
     }
 
-    /** Reads, and blames the key for whatever the reading refuses. */
+    /** Runs a decoder, and reports its failure as corruption of the key's entry. */
     public static <T> T read(byte[] key, Supplier<T> reading) {
         return read(() -> key, reading);
     }
 
-    /** @param key is asked for it only when something is wrong */
+    /** @param key called only after a failure */
     public static <T> T read(Supplier<byte[]> key, Supplier<T> reading) {
         try {
             return reading.get();

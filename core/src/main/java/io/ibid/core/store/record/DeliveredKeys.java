@@ -12,7 +12,7 @@ public final class DeliveredKeys {
     public static final byte SERVER = 10;
     public static final byte TOTALS = 11;
 
-    /** Where the document begins in the key of an entry, a copy or a doubt. */
+    /** The offset of the document in the key of an entry, a copy or a doubt. */
     public static final int DOCUMENT_OFFSET = 2;
 
     private DeliveredKeys() {}
@@ -21,12 +21,12 @@ public final class DeliveredKeys {
         return key.length > 1 && key[0] == RetainedKeys.TABLE && key[1] >= ENTRY && key[1] <= TOTALS;
     }
 
-    /** The key of a document's entry, copy or doubt. */
+    /** Returns the key of a document's entry, copy or doubt. */
     public static byte[] of(byte kind, int collection, DocumentId id) {
         return withDocument(RetainedKeys.prefix(kind), collection, id);
     }
 
-    /** What the keys of all copies that keep the content begin with. */
+    /** Returns the key prefix of all copies that keep the blob. */
     public static byte[] references(AttachmentId content) {
         return start(REFERENCE).bytes(content.bytes()).toByteArray();
     }

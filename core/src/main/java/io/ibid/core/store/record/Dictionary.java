@@ -8,9 +8,9 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small numbers for long names (collections, actors, stores): 1, 2, 3… in the order of their first use. It only grows.
- * Read by any thread; grown by the holder of the write lock, provisionally until the batch that tells the disk was
- * written, because a number that is used in a record but unknown after a restart would be a corrupt record.
+ * Maps long names (collections, actors or stores) to the numbers 1, 2, 3… in the order of their first use. A dictionary
+ * only grows. Any thread may read it, and the holder of the write lock adds names. A new name is provisional until its
+ * batch is written, because a record with a number that is unknown after a restart would be corrupt.
  */
 public final class Dictionary<T> {
 
@@ -18,7 +18,7 @@ public final class Dictionary<T> {
      * Holds the entries that come before a dictionary's own: the dictionary below an overlay, or an archive on disk.
      */
     interface Earlier<T> {
-        /** Returns 0 for an unknown name. */
+        /** Returns the name's number, or 0 if it is unknown. */
         int find(T name);
 
         T name(long number);
@@ -28,7 +28,7 @@ public final class Dictionary<T> {
     @SuppressWarnings("ArrayRecordComponent")
     private record Resident(int offset, Object[] names) {}
 
-    /** What it names, for messages. */
+    /** The kind of the names, for messages. */
     private final String kind;
 
     private final @Nullable Earlier<T> earlier;
@@ -51,8 +51,8 @@ public final class Dictionary<T> {
     }
 
     /**
-     * A dictionary that knows what this one knows now, and takes further names for itself alone. What is decided but
-     * not yet applied may never happen: it must not use up numbers, or replicas would differ.
+     * Returns a dictionary with this one's present names, which keeps further names to itself. A decided change may
+     * never be applied, so it must not use up numbers, or replicas would differ.
      */
     Dictionary<T> overlay() {
         Earlier<T> parent = new Earlier<>() {
@@ -69,12 +69,12 @@ public final class Dictionary<T> {
         return new Dictionary<>(kind, parent, size);
     }
 
-    /** How many there are: the greatest number. */
+    /** Returns the number of names, which is also the greatest number. */
     public int size() {
         return size;
     }
 
-    /** The number, 0 when there is none yet. */
+    /** Returns the name's number, or 0 if it has none yet. */
     public int find(T name) {
         Integer own = numbers.get(name);
         if (own != null) {
@@ -85,7 +85,7 @@ public final class Dictionary<T> {
         return number <= offset ? number : 0;
     }
 
-    /** The name of a number that was read from the store. */
+    /** Returns the name of a number that was read from the store. */
     @SuppressWarnings("unchecked")
     public T name(long number) {
         // Read before the array: a number that was published is in every array seen later.
@@ -100,7 +100,10 @@ public final class Dictionary<T> {
                 : (T) now.names()[(int) number - 1 - now.offset()];
     }
 
-    /** The number, a new one if need be. Holder of the write lock; provisional until {@link #written}. */
+    /**
+     * Returns the name's number, and assigns one if it has none. A new number is provisional until {@link #written}.
+     * Requires the write lock.
+     */
     public int number(T name) {
         int known = find(name);
         return known > 0 ? known : append(name);
@@ -120,7 +123,7 @@ public final class Dictionary<T> {
         return number;
     }
 
-    /** Takes over an entry that is on disk; while opening, in order. */
+    /** Adds a stored entry. Called in the order of the numbers while the store is opened. */
     void load(T name) {
         if (numbers.containsKey(name)) {
             throw new MalformedException("The " + kind + " " + name + " has two numbers");
@@ -129,13 +132,13 @@ public final class Dictionary<T> {
         written = size;
     }
 
-    /** The greatest number that is not held in memory here. */
+    /** Returns the greatest number that is not held in memory here. */
     int earlierSize() {
         return resident.offset();
     }
 
     /**
-     * Frees the memory of the entries up to this number, which {@link Earlier} has from now on. Holder of the write
+     * Frees the memory of the entries up to this number, which {@link Earlier} has from now on. Requires the write
      * lock.
      */
     void releaseUpTo(int number) {
@@ -152,20 +155,21 @@ public final class Dictionary<T> {
         }
     }
 
-    /** Reports the entries that the disk does not know yet. Holder of the write lock. */
+    /** Visits the entries that are not stored yet. Requires the write lock. */
     void forEachUnwritten(ObjIntConsumer<T> action) {
         for (int number = written + 1; number <= size; number++) {
             action.accept(name(number), number);
         }
     }
 
-    /** The batch with the new entries is written. Holder of the write lock. */
+    /** Records that the batch with the new entries is written. Requires the write lock. */
     void written() {
         written = size;
     }
 
     /**
-     * The batch with the new entries will not be written. Holder of the write lock; no reader has seen their numbers.
+     * Drops the new entries, whose batch will not be written. No reader has seen their numbers. Requires the write
+     * lock.
      */
     void discardUnwritten() {
         for (int number = size; number > written; number--) {
@@ -174,7 +178,7 @@ public final class Dictionary<T> {
         size = written;
     }
 
-    /** The name, or null when the number is unknown. */
+    /** Returns the name, or null when the number is unknown. */
     @Nullable
     T nameOrNull(int number) {
         return number < 1 || number > size ? null : name(number);

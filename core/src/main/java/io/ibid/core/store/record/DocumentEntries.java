@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that a document has in an index: a pure function of its record, which maintenance, building and checking
- * share.
+ * Computes a document's entries in an index. They are a pure function of its record, which writes, index builds and the
+ * check all use.
  *
- * <p>A visible document has one entry, with the values that a reader sees who declares nothing. Where fields have
- * hidden variants there are more, see {@link VariantEntries}. Stateless.
+ * <p>A visible document has one entry, with the values that a statement without declarations sees. It has more if its
+ * fields have hidden variants; see {@link VariantEntries}. Stateless.
  */
 public final class DocumentEntries {
 
@@ -53,7 +53,7 @@ public final class DocumentEntries {
         return scan.isLoose ? List.of(shown, index.format().loose(record.id())) : List.of(shown);
     }
 
-    /** Goes to the values of a document, and notes what it has met. */
+    /** Follows paths to a document's values, and records whether it has met typed fields. */
     private static final class Scan {
         private boolean isTyped;
         private boolean isLoose;
@@ -72,7 +72,7 @@ public final class DocumentEntries {
             return at;
         }
 
-        /** Whether statements that declare types may see a part of the map only. */
+        /** Whether statements that declare types may see only a part of the map. */
         private static boolean holdsTyped(View map) {
             for (int i = 0; i < map.size(); i++) {
                 if (map.child(i).fieldType() != FieldType.REGISTER) {
@@ -96,7 +96,7 @@ public final class DocumentEntries {
         return at;
     }
 
-    /** Whether two states of a document certainly have the same entries; told without making them. */
+    /** Whether two states of a document certainly have the same entries. This does not build the entries. */
     public static boolean areEqual(Index index, @Nullable Record before, @Nullable Record after) {
         if (before == null || after == null) {
             return before == after;

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 /** Names one document of a database. Ordered by collection name (code points), then id. Immutable. */
 public record DocumentKey(String collection, DocumentId id) implements Comparable<DocumentKey> {
 
-    /** The collection in which devices tell servers about themselves. */
+    /** The collection in which devices report their state to servers. */
     public static final String SMALL_PEER_INFO = "__small_peer_info";
 
-    /** Whether a collection holds what users keep: its name does not begin with two underscores. */
+    /** Whether a collection holds users' data: its name does not begin with two underscores. */
     public static boolean isOfUsers(String name) {
         return !name.startsWith("__");
     }
 
-    /** Whether servers take a collection from everybody. */
+    /** Whether servers accept the collection from every peer. */
     public static boolean isUserCollection(String name) {
         return isOfUsers(name) || name.equals(SMALL_PEER_INFO);
     }
@@ -26,7 +26,7 @@ public record DocumentKey(String collection, DocumentId id) implements Comparabl
         return order != 0 ? order : id.compareTo(other.id);
     }
 
-    // Written out: the methods that the JVM makes for a record are slow until they are fully compiled.
+    // Written by hand, because the generated methods of a record are slow until the JIT has fully compiled them.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DocumentKey that && collection.equals(that.collection) && id.equals(that.id);

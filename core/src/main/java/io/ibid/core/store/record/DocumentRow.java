@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A document as a statement sees it that sees everything: fields are read from the record's bytes, in place. Immutable;
- * not tied to a snapshot.
+ * A document as it is seen by a statement that hides no variants. Fields are read in place from the record's bytes.
+ * Immutable, and independent of any snapshot.
  */
 public class DocumentRow implements Row {
 
@@ -36,7 +36,7 @@ public class DocumentRow implements Row {
         this.view = view;
     }
 
-    /** The row of a record under the definitions of a statement. */
+    /** Returns the row of a record under a statement's typing. */
     static Row of(Record record, Typing typing) {
         boolean everything = !typing.strict() && typing.declared().isEmpty();
         int flags = record.flags();
@@ -46,7 +46,7 @@ public class DocumentRow implements Row {
                         && !RecordFlags.has(flags, RecordFlags.HIDDEN))) {
             return new DocumentRow(record, record.view());
         }
-        // A field may have the variant that is asked for behind the one that is stored as its value.
+        // The requested variant of a field may be hidden behind the one that is stored as its value.
         return RecordFlags.has(flags, RecordFlags.HIDDEN)
                 ? new DocumentRow(record, VariantChoice.apply(record, typing))
                 : new TypedRow(record, record.view(), typing);
@@ -163,12 +163,12 @@ public class DocumentRow implements Row {
         return ',';
     }
 
-    /** Whether {@link #isShown} ever says no. */
+    /** Whether {@link #isShown} can return false. */
     boolean filters() {
         return false;
     }
 
-    /** Whether a statement sees the variant that stands at the path. */
+    /** Whether a statement sees the variant at the path. */
     boolean isShown(Path path, View variant) {
         return true;
     }
@@ -196,7 +196,7 @@ public class DocumentRow implements Row {
         return Value.MISSING;
     }
 
-    /** The siblings, or what they have at some names below: a register may hold an object. */
+    /** Returns the siblings, or their values at a path below them, since a register may hold an object. */
     static Value siblings(List<Sibling> siblings, List<String> below) {
         List<Value> rows = new ArrayList<>();
         for (Sibling sibling : siblings) {

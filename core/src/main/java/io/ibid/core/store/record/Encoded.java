@@ -3,16 +3,16 @@ package io.ibid.core.store.record;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * A document as it will be stored, all but the number of its commit. So a document can be encoded while it is being
- * decided on, when that number is not known yet, and the bytes serve the transaction's own reads as well.
+ * An encoded document without its commit number. That number is still unknown while a change is decided, and this form
+ * lets the transaction's own reads and {@code Apply} share the same bytes.
  *
  * @param flags see {@link RecordFlags}
- * @param body the record behind its head
- * @param valueBytes the size of the value in it
- * @param removals how many slots hold nothing but removals
- * @param greatestActor the greatest number of an actor in it
- * @param tombstoneHour of a tombstone, the hour since 1970 from which its lifetime counts
- * @param mayHaveTokens false: there is no attachment in it, hidden or not
+ * @param body the record after its flags and commit
+ * @param valueBytes the size of the value within the body
+ * @param removals the number of slots that hold only removals
+ * @param greatestActor the greatest actor number in the body
+ * @param tombstoneHour for a tombstone, the hour since 1970 from which its lifetime counts
+ * @param mayHaveTokens false if the document has no attachment, not even a hidden one
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Encoded(
@@ -24,7 +24,7 @@ public record Encoded(
         int tombstoneHour,
         boolean mayHaveTokens) {
 
-    /** The record of a commit. */
+    /** Returns the stored record for a commit. */
     public byte[] at(long commit) {
         ByteWriter head = new ByteWriter(16).u8(flags).varint(commit);
         byte[] record = new byte[head.size() + body.length];

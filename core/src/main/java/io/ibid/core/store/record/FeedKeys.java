@@ -16,7 +16,7 @@ public final class FeedKeys {
 
     private FeedKeys() {}
 
-    /** What all keys of a kind begin with. The stamp has no more than this. */
+    /** Returns the prefix of all keys of a kind. For the stamp, this is the whole key. */
     public static byte[] prefix(byte kind) {
         return new byte[] {TABLE, kind};
     }
@@ -33,7 +33,7 @@ public final class FeedKeys {
         return start(EVENT, feed).fixed64(sequence).toByteArray();
     }
 
-    /** The feed's number in a key of any kind but the stamp. */
+    /** Returns the feed's number in a key of any kind but the stamp. */
     public static int feedOf(byte[] key) {
         return Keys.reader(key).skip(1).fixed32();
     }

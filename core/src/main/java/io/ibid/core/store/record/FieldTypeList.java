@@ -8,20 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The result of {@code field_types(document)}: what the JSON of a document does not tell about it. An export stores
- * this list, so that an import can write each field with the type that it had. One use.
+ * The result of {@code field_types(document)}: the field types that a document's JSON does not show. An export stores
+ * this list, so that an import can write each field with its original type. Used once.
  */
 final class FieldTypeList {
     private final DocumentRow row;
     private final List<Value> entries = new ArrayList<>();
-    /** The names and array indexes that lead to the value at hand. */
+    /** The names and array indexes that lead to the value being visited. */
     private final List<Value> steps = new ArrayList<>();
 
     private FieldTypeList(DocumentRow row) {
         this.row = row;
     }
 
-    /** An array of {@code {path, type}}, or MISSING when JSON tells everything. */
+    /** Returns an array of {@code {path, type}}, or MISSING if the JSON shows all types. */
     static Value of(DocumentRow row) {
         FieldTypeList list = new FieldTypeList(row);
         list.visitAt(Value.of(DocumentRow.ID), row.id());

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The key space (docs/internals/storage.md): the first byte names the table, numbers that must sort are big-endian,
- * document ids stand last in their order-preserving form. Stateless.
+ * The key space (docs/internals/storage.md): the first byte names the table, numbers that must sort are big-endian, and
+ * document ids come last, in their order-preserving form. Stateless.
  */
 public final class Keys {
 
@@ -65,7 +65,7 @@ public final class Keys {
         return start(DOCUMENTS, id).varint(collection).bytes(id.orderedKey()).toByteArray();
     }
 
-    /** What all keys of the collection's documents begin with. */
+    /** Returns the key prefix of a collection's documents. */
     public static byte[] documents(int collection) {
         return new ByteWriter(8).u8(DOCUMENTS).varint(collection).toByteArray();
     }
@@ -82,22 +82,22 @@ public final class Keys {
                 .toByteArray();
     }
 
-    /** What all keys of the collection's changes at or after the commit are not less than. */
+    /** Returns the lower bound of the keys of a collection's changes from this commit on. */
     public static byte[] changesFrom(int collection, long commit) {
         return new ByteWriter(16).u8(CHANGES).varint(collection).fixed64(commit).toByteArray();
     }
 
-    /** What all keys of the collection's changes begin with. */
+    /** Returns the key prefix of a collection's changes. */
     public static byte[] changes(int collection) {
         return new ByteWriter(8).u8(CHANGES).varint(collection).toByteArray();
     }
 
-    /** What all keys of tombstones of this hour or later are not less than. */
+    /** Returns the lower bound of the keys of tombstones from this hour on. */
     public static byte[] tombstonesFrom(int hour) {
         return new ByteWriter(8).u8(TOMBSTONES).fixed32(hour).toByteArray();
     }
 
-    /** The prefix of one collection's tombstones of one hour. */
+    /** Returns the prefix of one collection's tombstones of one hour. */
     public static byte[] tombstones(int hour, int collection) {
         return new ByteWriter(16)
                 .u8(TOMBSTONES)
@@ -118,7 +118,7 @@ public final class Keys {
         return new ByteWriter(8).u8(PURGED).u8(PURGE_HORIZON).varint(collection).toByteArray();
     }
 
-    /** The prefix of all purge records. */
+    /** Returns the prefix of all purge records. */
     public static byte[] purgeRecords() {
         return new byte[] {PURGED, PURGE_RECORD};
     }
@@ -145,7 +145,7 @@ public final class Keys {
                 .toByteArray();
     }
 
-    /** Whose resume token stands under this key. */
+    /** Returns the sender that a resume token's key names. */
     public static StoreId senderOf(byte[] token) {
         return StoreId.of(Arrays.copyOfRange(token, 1, token.length));
     }
@@ -174,7 +174,7 @@ public final class Keys {
                 .toByteArray();
     }
 
-    /** What all keys of the documents begin with that a remote peer has an older version of. */
+    /** Returns the key prefix of a remote peer's repairs: the documents of which it has an older version. */
     public static byte[] repairs(StoreId remote) {
         return new ByteWriter(StoreId.LENGTH + 2)
                 .u8(ACKNOWLEDGEMENTS)
@@ -204,7 +204,7 @@ public final class Keys {
         return new byte[] {ACKNOWLEDGEMENTS, ACKNOWLEDGED};
     }
 
-    // ---- attachments: the kind, the id, then what the kind asks for
+    // ---- attachments: the kind, the id, then fields that depend on the kind
 
     public static final byte BLOB_HEAD = 0;
     public static final byte BLOB_LEAVES = 1;
@@ -218,7 +218,7 @@ public final class Keys {
     public static final byte UNDELIVERED_BY_COMMIT = 9;
     public static final byte UNDELIVERED_AUDIT = 10;
 
-    /** What all keys of a kind begin with. */
+    /** Returns the prefix of all keys of a kind. */
     public static byte[] attachments(byte kind) {
         return new byte[] {ATTACHMENTS, kind};
     }
@@ -238,7 +238,7 @@ public final class Keys {
                 .toByteArray();
     }
 
-    /** A document that refers to the content. */
+    /** Returns the key which records that a document refers to a blob. */
     public static byte[] reference(AttachmentId id, int collection, DocumentId document) {
         return new ByteWriter(AttachmentId.LENGTH + 16 + document.orderedKey().length)
                 .bytes(attachment(REFERENCE, id))
@@ -267,7 +267,7 @@ public final class Keys {
         return new ByteWriter(16).u8(PARTS).fixed64(commit).fixed32(number).toByteArray();
     }
 
-    // ---- metadata: one letter, then what the letter asks for
+    // ---- metadata: one letter, then fields that depend on the letter
 
     public static final byte FORMAT = 'f';
     public static final byte IDENTITY = 'i';
@@ -298,12 +298,12 @@ public final class Keys {
 
     // ---- reading keys
 
-    /** Behind the table byte. */
+    /** Returns a reader that is positioned after the table's byte. */
     public static ByteReader reader(byte[] key) {
         return new ByteReader(key, 1, key.length);
     }
 
-    /** The smallest key that does not begin with the prefix; the prefix is not all 0xff. */
+    /** Returns the smallest key after all keys with this prefix. The prefix must not be all 0xff. */
     public static byte[] after(byte[] prefix) {
         byte[] end = prefix.clone();
         for (int i = end.length - 1; i >= 0; i--) {

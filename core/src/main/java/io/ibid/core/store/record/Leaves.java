@@ -15,12 +15,12 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The value of a document that is not plain, and which of its slots that value expresses: those that hold exactly one
- * cell, a register or an attachment, and are shown. Confined to one use.
+ * Writes the value of a document that is not plain, and tracks which slots that value fully expresses. These are the
+ * shown slots that hold exactly one cell, a register or an attachment. Used once.
  */
 final class Leaves {
 
-    /** At a leaf that does not say all about its slot. */
+    /** Marks a leaf that does not fully express its slot. */
     static final int EXCEPTION = -1;
 
     private final Slots slots;
@@ -37,7 +37,7 @@ final class Leaves {
         this.reading = document.reading();
     }
 
-    /** {@link RecordFlags}; complete behind {@link #write}. */
+    /** Returns the {@link RecordFlags}, which are complete only after {@link #write}. */
     int flags() {
         if (!reading.visible(false)) {
             return RecordFlags.TOMBSTONE;
@@ -83,7 +83,7 @@ final class Leaves {
         if (size == slotsByLeaf.length) {
             slotsByLeaf = Arrays.copyOf(slotsByLeaf, size * 2);
         }
-        // A slot that is not found is one of an ablation, which keeps several types in one.
+        // A slot is missing only under an ablation that keeps several types in one slot.
         boolean whole = slot >= 0 && slots.slot(slot).size() == 1;
         slotsByLeaf[size++] = whole ? slot : EXCEPTION;
         if (whole) {
@@ -91,12 +91,12 @@ final class Leaves {
         }
     }
 
-    /** The number of registers and attachments that are shown. */
+    /** Returns the number of registers and attachments that are shown. */
     int size() {
         return size;
     }
 
-    /** The slot that a leaf expresses, or {@link #EXCEPTION}. */
+    /** Returns the slot that a leaf expresses, or {@link #EXCEPTION}. */
     int slot(int leaf) {
         return slotsByLeaf[leaf];
     }

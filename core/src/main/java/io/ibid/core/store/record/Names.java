@@ -8,7 +8,10 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.StoreThreshold;
 import java.nio.charset.StandardCharsets;
 
-/** The three dictionaries of a store, in which keys and records speak. Confinement as in {@link Dictionary}. */
+/**
+ * The three dictionaries of a store, whose numbers keys and records use. Threads may use them as {@link Dictionary}
+ * describes.
+ */
 public final class Names {
 
     public final Dictionary<String> collections;
@@ -38,12 +41,12 @@ public final class Names {
         return new Names(collections.overlay(), actors.overlay(), stores.overlay());
     }
 
-    /** The dictionaries as they are on disk, wholly in memory. For reading only. */
+    /** Returns the dictionaries as they are on disk, wholly in memory. For reading only. */
     public static Names load(Snapshot snapshot) {
         return new Names().loadResident(snapshot);
     }
 
-    /** The dictionaries of an open store, which reads its {@linkplain ActorArchive older actors} on demand. */
+    /** Returns the dictionaries of an open store, which reads its {@linkplain ActorArchive older actors} on demand. */
     public static Names open(Snapshot snapshot, Storage storage) {
         Dictionary<Actor> actors = new Dictionary<>("actor", new ActorArchive(storage), ActorArchive.size(snapshot));
         return new Names(actors).loadResident(snapshot);
@@ -72,7 +75,7 @@ public final class Names {
         }
     }
 
-    /** Writes what the disk does not know yet. */
+    /** Writes the entries that are not stored yet. */
     public void appendUnwritten(Batch batch) {
         collections.forEachUnwritten((name, number) ->
                 batch.put(Keys.meta(Keys.COLLECTION_NAMES, number), name.getBytes(StandardCharsets.UTF_8)));

@@ -16,14 +16,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most common UPDATE: new scalars for registers at the top of a plain document. Its shape stays, so all other
- * fields are copied as bytes and never become cells. The record is the same, byte for byte, as if the kernel had made
- * it. Confined to one use.
+ * The fast path for the most common UPDATE, which sets top-level registers of a plain document to scalars. The
+ * document's shape stays, so all other fields are copied as bytes and never become cells. The record is the same, byte
+ * for byte, as if the CRDT had made it. Used once.
  */
 public final class Overwrite {
     private final Record record;
     private final View fields;
-    /** By the number of the field; null where it stays. */
+    /** The new values by field number; null for an unchanged field. */
     private final @Nullable Value[] values;
 
     private final TailReader tail;
@@ -47,7 +47,7 @@ public final class Overwrite {
         tail.expectEnd();
     }
 
-    /** Null when the modifications or the document are of another kind. */
+    /** Returns null if the fast path does not apply to these modifications or this document. */
     public static @Nullable Overwrite of(Record record, List<Modification> modifications, Typing typing) {
         if (modifications.isEmpty() || !typing.declared().isEmpty()) {
             return null;
@@ -73,7 +73,7 @@ public final class Overwrite {
         if (!tail.isPlain()) {
             return null;
         }
-        // At a bound the kernel decides whether this write still fits.
+        // Near a bound, the CRDT must decide whether this write still fits.
         Overwrite overwrite = new Overwrite(record, values, tail);
         return DocumentBounds.hasRoom(tail.vv().size(), overwrite.arrivals.size()) ? overwrite : null;
     }
@@ -97,7 +97,7 @@ public final class Overwrite {
         }
     }
 
-    /** The document's, before. */
+    /** Returns the document's version vector before the write. */
     public VersionVector vv() {
         return tail.vv();
     }

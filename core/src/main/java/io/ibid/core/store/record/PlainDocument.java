@@ -18,9 +18,8 @@ import java.util.List;
 
 /**
  * A received delta that is a whole document of registers, without conflicts or removals. Its leaves are validated, but
- * still as they came from the wire. A store that does not have the document needs no merge, and writes the record
- * straight from them. Most documents of a first sync are like this. The sender's counterpart is {@link PlainFields}.
- * Immutable.
+ * still in their wire encoding. A store that does not have the document needs no merge, and writes the record straight
+ * from them. Most documents of a first sync are like this. The sender's counterpart is {@link PlainFields}. Immutable.
  */
 public final class PlainDocument {
     private final VersionVector vv;
@@ -29,7 +28,7 @@ public final class PlainDocument {
     private final ByteReader leaves;
 
     /**
-     * Takes over the array and the reader.
+     * Takes ownership of the array and the reader.
      *
      * @param dots the events of EXIST and of each leaf; only one if that event wrote them all
      * @param leaves the deterministic CBOR of the shape's leaves, one after the other
@@ -45,7 +44,7 @@ public final class PlainDocument {
         return vv;
     }
 
-    /** The array is shared: do not change it. */
+    /** Returns the events of EXIST and of the leaves. The array is shared: do not change it. */
     public Dot[] dots() {
         return dots;
     }
@@ -58,13 +57,13 @@ public final class PlainDocument {
         return leaves.copy();
     }
 
-    /** The record that it would have, for looking at it before it is stored. */
+    /** Returns the record that the document would have, for reading it before it is stored. */
     public Record toRecord(DocumentKey key) {
         Names names = new Names();
         return Record.pending(names, key, new RecordWriter(names).encode(this));
     }
 
-    /** The delta that was sent, for a store that has to merge it after all. */
+    /** Returns the delta that was sent, for a store that has to merge it after all. */
     public Delta toDelta() {
         Slots slots = slots(dots, shape.paths(), leaves());
         return new Delta(

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stored document as it is sent to a peer that has nothing of it, read straight from its record. It has only
- * registers, each with one cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Nobody changes
- * its parts.
+ * registers, each with one cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Its arrays must
+ * not be changed.
  *
  * @param dots the events of EXIST and of each leaf
  * @param leaves the CBOR of all leaves, one after the other
- * @param ends where each leaf ends there
+ * @param ends the end offset of each leaf in {@code leaves}
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record PlainFields(VersionVector vv, Dot[] dots, Shape shape, ByteWriter leaves, int[] ends) {

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a store has of one document: the value that readers are shown, in the binary form, and behind it the causal
- * part, which is decoded only when a peer merges, extracts or looks behind the value. Immutable; keeps no snapshot
+ * The stored form of one document: the value that readers see, in the binary encoding, followed by the causal metadata.
+ * The metadata is decoded only to merge, to extract a delta, or to read hidden values. Immutable; keeps no snapshot
  * open.
  */
 public final class Record {
@@ -63,7 +63,7 @@ public final class Record {
         this.bodyAt = bodyAt;
     }
 
-    /** Of what is not stored. */
+    /** Returns the key of a record that is not stored. */
     private static byte[] noKey() {
         return new byte[0];
     }
@@ -74,22 +74,22 @@ public final class Record {
         return out.toByteArray();
     }
 
-    /** The record of a document that was looked up. */
+    /** Returns the record of a document that was looked up. */
     public static Record read(Names names, byte[] storedKey, DocumentKey key, byte[] value) {
         int idAt = storedKey.length - key.id().orderedKey().length;
         return read(names, storedKey, key.collection(), idAt, key.id(), value);
     }
 
-    /** The record that a cursor stands on. */
+    /** Returns the record for a cursor's entry. */
     public static Record read(
             Names names, byte[] storedKey, String collection, int idAt, @Nullable DocumentId id, byte[] value) {
         return read(names, () -> storedKey, collection, idAt, id, value, value.length);
     }
 
     /**
-     * The record that lies at the beginning of an array.
+     * Returns the record at the beginning of an array.
      *
-     * @param storedKey is asked for it only when it is needed
+     * @param storedKey called only when the key is needed
      */
     public static Record read(
             Names names,
@@ -107,14 +107,14 @@ public final class Record {
         return new Record(names, collection, storedKey, idAt, id, bytes, end, bytes[0], commit, in.position());
     }
 
-    /** The same with a key and bytes of its own. */
+    /** Returns a copy that owns its key and bytes. */
     public Record kept() {
         byte[] key = storedKey.get();
         return new Record(
                 names, collection, () -> key, idAt, id, Arrays.copyOf(bytes, end), end, flags, commit, bodyAt);
     }
 
-    /** A document that is being written and has no commit yet. */
+    /** Returns the record of a document that is being written and has no commit yet. */
     public static Record pending(Names names, DocumentKey key, Encoded encoded) {
         return new Record(
                 names,
@@ -129,7 +129,7 @@ public final class Record {
                 0);
     }
 
-    /** The record that a document would have, for looking at a document that is not stored. */
+    /** Returns the record that a document would have, for reading a document that is not stored. */
     public static Record of(DocumentKey key, Document document) {
         Names names = new Names();
         return pending(names, key, new RecordWriter(names).encode(document.copy(), Arrivals.PENDING, 0));
@@ -149,7 +149,7 @@ public final class Record {
         return known;
     }
 
-    /** The id, for those who have no use for a {@link DocumentId}. */
+    /** Returns the id as a value, without creating a {@link DocumentId}. */
     Value idValue() {
         DocumentId known = id;
         return known == null ? Corruption.read(storedKey, () -> OrderedKey.read(idReader())) : known.value();
@@ -160,7 +160,7 @@ public final class Record {
         return new ByteReader(key, idAt, key.length);
     }
 
-    /** The commit that changed it last, {@link Arrivals#PENDING} when it is not committed. */
+    /** Returns the commit of the last change, or {@link Arrivals#PENDING} if the record is not committed. */
     public long commit() {
         return commit;
     }
@@ -169,12 +169,12 @@ public final class Record {
         return flags;
     }
 
-    /** What it takes in the store, about. */
+    /** Returns the approximate stored size. */
     public int sizeBytes() {
         return end + storedKey.get().length;
     }
 
-    /** Whether it was deleted and nothing of it has survived. */
+    /** Whether the document was deleted, and none of its fields has survived. */
     public boolean isTombstone() {
         return RecordFlags.has(flags, RecordFlags.TOMBSTONE);
     }
@@ -184,7 +184,7 @@ public final class Record {
         return RecordFlags.isVisible(flags, hideHusks);
     }
 
-    /** The shown fields, without {@code _id}: a map. Of a tombstone an empty one. */
+    /** Returns the shown fields as a map, without {@code _id}. A tombstone's map is empty. */
     public View view() {
         if (isTombstone()) {
             return EMPTY;
@@ -197,24 +197,24 @@ public final class Record {
         return known;
     }
 
-    /** All events that it includes; read without decoding the rest. */
+    /** Returns the version vector, without decoding the rest of the metadata. */
     public VersionVector vv() {
         return Corruption.read(storedKey, () -> tail().vv());
     }
 
-    /** Of a tombstone, what the last values were; else null. */
+    /** Returns the last values that a tombstone keeps, or null if there are none. */
     public @Nullable Hint hint() {
         return isTombstone()
                 ? Corruption.read(storedKey, () -> readTombstone(reader()).hint())
                 : null;
     }
 
-    /** Of a tombstone, the hour since 1970 from which its lifetime counts. */
+    /** Returns the hour since 1970 from which a tombstone's lifetime counts. */
     public int tombstoneHour() {
         return Corruption.read(storedKey, () -> readTombstone(reader()).hour());
     }
 
-    /** The document as the kernel knows it; the caller's own. */
+    /** Decodes the CRDT document. Each call returns a new one, which the caller may change. */
     public Document document() {
         return Corruption.read(storedKey, () -> {
             ByteReader in = reader();
@@ -256,17 +256,17 @@ public final class Record {
         throw new MalformedException("The routing hint is not an object");
     }
 
-    /** The document as a statement sees it that declares nothing, in strict mode off. */
+    /** Returns the document as it is seen by a statement without declarations and outside strict mode. */
     public Row row() {
         return row(Typing.FLEXIBLE);
     }
 
-    /** The document as a statement sees it. */
+    /** Returns the document as it is seen by a statement with this typing. */
     public Row row(Typing typing) {
         return DocumentRow.of(this, typing);
     }
 
-    /** Reads a part, and blames the record's key for whatever is wrong with it. */
+    /** Runs a decoder on a part of the record, and reports its failure as corruption of the record's key. */
     public <T> T guarded(Supplier<T> reading) {
         return Corruption.read(storedKey, reading);
     }

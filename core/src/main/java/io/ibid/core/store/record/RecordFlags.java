@@ -1,20 +1,17 @@
 package io.ibid.core.store.record;
 
-/** The first byte of a record: what a reader wants to know before anything else. */
+/** The flags in a record's first byte, which let readers skip a record without decoding it. */
 public final class RecordFlags {
 
-    /** A peer's INSERT is not deleted. */
+    /** The document has an INSERT that no DELETE has removed. */
     public static final int EXISTS = 1;
     /** At least one field is shown. */
     public static final int FIELDS = 2;
-    /** The value holds something else than registers. */
+    /** The value holds types other than registers. */
     public static final int TYPED = 4;
     /** A field has variants of other types behind the one that is shown. */
     public static final int HIDDEN = 8;
-    /**
-     * Nothing is left but the knowledge of what was removed: instead of the value stand the hour of expiry and the
-     * hint.
-     */
+    /** The document is deleted. The hour of expiry and the hint take the place of the value. */
     public static final int TOMBSTONE = 16;
 
     static final int ALL = 31;

@@ -17,16 +17,16 @@ import io.ibid.core.value.Shape;
 import io.ibid.core.value.Value;
 
 /**
- * Encodes documents as records (docs/internals/storage.md): flags, commit, value, tail.
+ * Encodes documents as records (docs/internals/storage.md): flags, commit, value and tail.
  *
- * <p>The cells that readers are shown <em>are</em> the value, so the tail names for each leaf of it only the event that
- * wrote it, in the order of the leaves, and nothing at all when one event wrote everything. What the value cannot
- * express (siblings, removals, hidden variants, counters, markers of empty maps) stands in full behind it.
+ * <p>The cells that readers see <em>are</em> the value. So the tail stores only the event that wrote each leaf, in the
+ * order of the leaves, and omits even that if one event wrote everything. Cells that the value cannot express
+ * (siblings, removals, hidden variants, counters, and markers of empty maps) follow in full.
  *
- * <p>Nearly all documents are plain: every slot holds one value, and none stands in another's way. Their slots are the
- * leaves of the value already, in order, so the value is written without working out a reading first.
+ * <p>Nearly all documents are <i>plain</i>: every slot holds one value, and no slot hides another. Their slots are
+ * already the leaves of the value, in order, so the value is written without computing a {@code Reading} first.
  *
- * <p>Confined to one thread; the dictionary of actors may grow.
+ * <p>Confined to one thread. Encoding may add to the dictionary of actors.
  */
 public final class RecordWriter {
 
@@ -55,12 +55,12 @@ public final class RecordWriter {
     }
 
     /**
-     * Encodes a document as it becomes when the event that has just inserted it also writes these fields: the same
-     * bytes as if they had become cells first, for a fraction of the work.
+     * Encodes a document whose inserting event also writes these fields. The bytes are the same as if the fields had
+     * become cells first, for a fraction of the work.
      *
-     * @param document with nothing but EXIST so far
-     * @param fields {@link TypedFields#arePlain plain}; its {@code _id} is left out
-     * @param objects what objects become
+     * @param document a document that has only EXIST so far
+     * @param fields must be {@link TypedFields#arePlain plain}; the {@code _id} is left out
+     * @param objects the type that objects get
      */
     public Encoded inserted(Document document, Value.Struct fields, FieldType objects) {
         document.stamp(Arrivals.PENDING);
@@ -104,7 +104,7 @@ public final class RecordWriter {
                 overwrite.flags(), takeBody(), valueBytes, 0, tail.greatestActor(), 0, overwrite.hasTokens());
     }
 
-    /** Writes a field as it is given; true when it is a map. */
+    /** Writes a field as it is given, and returns whether it is a map. */
     private boolean field(Value field, FieldType objects) {
         if (objects != FieldType.MAP || !(field instanceof Value.Struct map)) {
             value.opaque(field);
@@ -138,7 +138,7 @@ public final class RecordWriter {
             if (i == 0 ? !slot.isLive() : !(cell instanceof Cell.Register || cell instanceof Cell.Attachment)) {
                 return false;
             }
-            // Sorted by path, so what stands on a path or below it follows at once.
+            // Slots are sorted by path, so a slot at or below a path directly follows that path's slot.
             if (i > 1 && leadsTo(slots.key(i - 1).path(), slots.key(i).path())) {
                 return false;
             }
@@ -187,7 +187,7 @@ public final class RecordWriter {
         return false;
     }
 
-    /** The map of the slots [from, to), whose paths agree in their first {@code depth} keys. */
+    /** Writes the map of the slots [from, to), whose paths agree in their first {@code depth} keys. */
     private void map(Slots slots, int from, int to, int depth) {
         int count = 0;
         for (int i = from; i < to; i++) {
@@ -212,7 +212,7 @@ public final class RecordWriter {
         value.endMap();
     }
 
-    /** Whether two slots of one map are in the same one of its maps. */
+    /** Whether two slots of one map lie in the same nested map. */
     private static boolean shareMap(Slots slots, int i, int j, int depth) {
         Path a = slots.key(i).path();
         Path b = slots.key(j).path();

@@ -4,8 +4,8 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 
 /**
- * The keys of the table of retained documents (docs/internals/storage.md): the table's letter, the kind, then what the
- * kind asks for. Stateless.
+ * The keys of the table of retained documents (docs/internals/storage.md): the table's letter, the kind, then fields
+ * that depend on the kind. Stateless.
  */
 public final class RetainedKeys {
     public static final byte TABLE = 'K';
@@ -15,19 +15,19 @@ public final class RetainedKeys {
     public static final byte SIZE = 2;
     public static final byte REFERENCE = 3;
 
-    /** As {@link #COPY}, of a user whose number is not 0. */
+    /** As {@link #COPY}, for a user whose number is not 0. */
     public static final byte USER_COPY = 4;
 
     public static final byte SUSPENSION = 5;
 
     private RetainedKeys() {}
 
-    /** What all keys of a kind begin with. */
+    /** Returns the prefix of all keys of a kind. */
     public static byte[] prefix(byte kind) {
         return start(kind).toByteArray();
     }
 
-    /** What the keys of all copies of a user begin with. */
+    /** Returns the key prefix of a user's copies. */
     public static byte[] copies(int user) {
         return (user == 0 ? start(COPY) : start(USER_COPY).varint(user)).toByteArray();
     }
@@ -40,7 +40,7 @@ public final class RetainedKeys {
                 .toByteArray();
     }
 
-    /** What the keys of all suspensions of a user begin with. */
+    /** Returns the key prefix of a user's suspensions. */
     public static byte[] suspensions(int user) {
         return start(SUSPENSION).varint(user).toByteArray();
     }
@@ -53,14 +53,14 @@ public final class RetainedKeys {
                 .toByteArray();
     }
 
-    /** The user in the key of a copy or of a suspension. */
+    /** Returns the user in the key of a copy or of a suspension. */
     public static int user(byte[] key) {
         return key[1] == COPY
                 ? 0
                 : Corruption.read(key, () -> Keys.reader(key).skip(1).varint(Integer.MAX_VALUE));
     }
 
-    /** Where the document begins in the key of a copy or of a suspension. */
+    /** Returns the offset of the document in the key of a copy or of a suspension. */
     public static int documentOffset(byte[] key) {
         return key[1] == COPY ? 2 : start(USER_COPY).varint(user(key)).toByteArray().length;
     }
@@ -77,7 +77,7 @@ public final class RetainedKeys {
         return start(SIZE).varint(collection).toByteArray();
     }
 
-    /** What the keys of all copies that refer to the content begin with. */
+    /** Returns the key prefix of all copies that refer to the blob. */
     public static byte[] references(AttachmentId content) {
         return start(REFERENCE).bytes(content.bytes()).toByteArray();
     }

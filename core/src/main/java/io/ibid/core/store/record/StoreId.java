@@ -4,15 +4,15 @@ import io.ibid.core.platform.Hex;
 import java.nio.ByteBuffer;
 
 /**
- * Names one store: 16 random bytes, made when the database is created, and made anew when a copy or a restored backup
- * was found. Ordered as unsigned bytes. Immutable.
+ * The id of one store: 16 random bytes. It is drawn when the database is created, and again when the store turns out to
+ * be a copy or a restored backup. Ordered as unsigned bytes. Immutable.
  */
 public record StoreId(long high, long low) implements Comparable<StoreId> {
 
     /** Length of {@link #bytes()}. */
     public static final int LENGTH = 16;
 
-    /** The id of these 16 bytes. */
+    /** Returns the id of these 16 bytes. */
     public static StoreId of(byte[] bytes) {
         if (bytes.length != LENGTH) {
             throw new IllegalArgumentException("a store id has 16 bytes, not " + bytes.length);
@@ -21,7 +21,7 @@ public record StoreId(long high, long low) implements Comparable<StoreId> {
         return new StoreId(buffer.getLong(), buffer.getLong());
     }
 
-    /** A new array of 16 bytes. */
+    /** Returns a new array of 16 bytes. */
     public byte[] bytes() {
         return ByteBuffer.allocate(LENGTH).putLong(high).putLong(low).array();
     }
@@ -32,7 +32,7 @@ public record StoreId(long high, long low) implements Comparable<StoreId> {
         return order != 0 ? order : Long.compareUnsigned(low, other.low);
     }
 
-    /** 32 hexadecimal digits. */
+    /** Returns 32 hexadecimal digits. */
     @Override
     public String toString() {
         return Hex.format(bytes());

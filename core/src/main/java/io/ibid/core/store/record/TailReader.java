@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link TailWriter} wrote, back into a document. Confined to one use. */
+/** Decodes the output of {@link TailWriter} back into a document. Used once. */
 final class TailReader {
 
     private final ByteReader in;
@@ -36,7 +36,7 @@ final class TailReader {
     /**
      * Reads up to the version vector.
      *
-     * @param commit the record's
+     * @param commit the record's commit
      */
     TailReader(ByteReader in, Names names, long commit) {
         this.in = in;
@@ -189,7 +189,7 @@ final class TailReader {
         return dot;
     }
 
-    /** The event of the next leaf; null when the leaf's slot stands among the exceptions. */
+    /** Reads the event of the next leaf. Returns null if the leaf's slot is stored among the exceptions. */
     private @Nullable Dot nextEventOrException() {
         long number = eventDots.length == 1 ? 1 : in.varint();
         return number == 0 ? null : event(number - 1);

@@ -11,10 +11,9 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * Writes the tail of a record: the causal part of a document, in terms of its value. {@link TailReader} is the mirror
- * image.
+ * Writes the tail of a record: the document's causal metadata, relative to its value. {@link TailReader} decodes it.
  *
- * <p>Confined to one thread; the dictionary of actors may grow.
+ * <p>Confined to one thread. Writing may add to the dictionary of actors.
  */
 final class TailWriter {
 
@@ -36,7 +35,7 @@ final class TailWriter {
         this.names = names;
     }
 
-    /** Of a document whose slots are EXIST and the leaves of its value. */
+    /** Writes the tail of a document whose slots are EXIST and the leaves of its value. */
     void plain(Document document, long commit) {
         Slots slots = document.slots();
         head(document, EXIST, commit);
@@ -47,7 +46,7 @@ final class TailWriter {
         }
     }
 
-    /** Likewise, of a pending one from which nothing was ever removed, given the dots of these slots. */
+    /** As above, for a pending document without any removals, given the dots of these slots. */
     void plain(VersionVector vv, Arrivals arrivals, Dot[] dots) {
         out.u8(EXIST);
         vector(vv);
@@ -140,12 +139,12 @@ final class TailWriter {
         }
     }
 
-    /** The greatest number in the record written last. */
+    /** Returns the greatest actor number in the last written record. */
     int greatestActor() {
         return greatestActor;
     }
 
-    /** Actors by their numbers, times by their distance to the greatest. */
+    /** Writes a version vector: actors as their numbers, and times as their distance to the greatest time. */
     private void vector(VersionVector vv) {
         long greatest = vv.maxHlc();
         greatestActor = 0;
@@ -158,7 +157,7 @@ final class TailWriter {
         }
     }
 
-    /** 0: the record's own commit, so that a record does not depend on it before it has one. */
+    /** Encodes the record's own commit as 0, so that a record can be encoded before its commit is known. */
     private static long relative(long arrived, long commit) {
         if (arrived == commit) {
             return 0;

@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides as which CRDT types the plain values of a statement are written: a declared field as declared, any other as
- * the mode says. Refuses what does not fit. Immutable.
+ * Decides which CRDT type each value of a statement is written as. A declared field gets its declared type, and the
+ * mode decides for the others. Rejects values that do not fit their type. Immutable.
  */
 public record TypedFields(Typing typing) {
 
@@ -35,8 +35,8 @@ public record TypedFields(Typing typing) {
     }
 
     /**
-     * Whether all fields of a document but its id become registers as they are given, or maps of such ones: nearly
-     * always. Then {@link RecordWriter#inserted} can do without cells.
+     * Whether all fields of a document but its id become registers unchanged, or maps of such registers. That is nearly
+     * always so, and {@link RecordWriter#inserted} then needs no cells.
      */
     public boolean arePlain(Value.Struct document) {
         return typing.declared().isEmpty() && isPlainMap(document, 1);
@@ -65,10 +65,10 @@ public record TypedFields(Typing typing) {
     }
 
     /**
-     * Writes the fields of a document that differ from what is seen of it.
+     * Writes the fields of a document that differ from the visible values.
      *
-     * @param out null: only looks
-     * @return whether any differs
+     * @param out null only compares
+     * @return whether any field differs
      */
     public boolean insertDifferences(@Nullable FieldWriter out, Value.Struct document, Node.Branch seen) {
         boolean differs = false;
@@ -103,7 +103,7 @@ public record TypedFields(Typing typing) {
         return true;
     }
 
-    /** Writes one field; an object that becomes a MAP is merged into what is there. */
+    /** Writes one field; an object that becomes a MAP is merged into the existing map. */
     void assign(FieldWriter out, Path path, Value value) {
         FieldType type = type(path, value);
         switch (type) {
@@ -166,7 +166,7 @@ public record TypedFields(Typing typing) {
         throw expected(value, "an integer value");
     }
 
-    /** A value as it is stored: not-a-number and the infinities are null. */
+    /** Returns a value in its stored form, in which NaN and the infinities become null. */
     private static Value storable(Value value) {
         return switch (value) {
             case Value.Float number when !Double.isFinite(number.value()) -> Value.NULL;
@@ -220,7 +220,7 @@ public record TypedFields(Typing typing) {
     /**
      * Writes one modification.
      *
-     * @param seen what was shown of the document before the statement
+     * @param seen the document as it was before the statement
      */
     public void modify(Edit out, Modification modification, Record seen) {
         Path path = modification.path();

@@ -7,9 +7,9 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 
 /**
- * A document as a statement sees it that declares fields or reads in strict mode: a declared field shows the declared
- * variant and no other, an undeclared one in strict mode only a register. For records whose hidden variants do not
- * matter. Immutable.
+ * A document as it is seen by a statement that declares fields or reads in strict mode. A declared field shows only the
+ * declared variant, and in strict mode an undeclared field shows only a register. Used for records without hidden
+ * variants. Immutable.
  */
 final class TypedRow extends DocumentRow {
 

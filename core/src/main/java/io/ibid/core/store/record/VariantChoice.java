@@ -12,9 +12,9 @@ import io.ibid.core.value.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what a statement with definitions, or in strict mode, sees of a document whose fields have several
- * variants: for each field the one it asks for, shown by default or not. Rare, so it builds the value anew. Confined to
- * one use.
+ * Computes what a statement with declarations, or in strict mode, sees of a document whose fields have several
+ * variants. For each field it picks the requested variant, even a hidden one. This is rare, so it simply builds a new
+ * value. Used once.
  */
 final class VariantChoice {
 
@@ -32,7 +32,7 @@ final class VariantChoice {
         return new View(choice.bytes.toByteArray());
     }
 
-    /** The variant that a statement sees of a field, or null. */
+    /** Returns the variant that a statement sees of a field, or null. */
     static @Nullable Node variant(Field field, Path path, Typing typing) {
         FieldType declared = typing.declared().get(path);
         if (declared != null) {

@@ -15,14 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The entries of a document that has several variants of a field: one for each combination of values that a statement
- * might see by declaring types, the shown one first. MISSING, which any field may be to a statement that asks for
- * another type, is only among them when it is what is shown: whoever looks for it has to look at all documents anyway,
- * see {@code StrayRows}.
+ * Computes the index entries of a document that has several variants of a field. There is one entry for each
+ * combination of values that a statement might see by declaring types, and the shown combination comes first. Any field
+ * is MISSING to a statement that declares another type. MISSING is still included only if it is the shown value,
+ * because a scan for it must examine all documents anyway; see {@code StrayRows}.
  *
- * <p>Variants multiply, and a remote peer decides how many there are. With more than
- * {@link StoreThreshold#INDEX_VARIANT_COMBINATIONS} there is the shown one only, and the document is named as a loose
- * one, which scans by declaring statements look at one by one. One use.
+ * <p>Combinations multiply, and a remote peer can choose their number. Above
+ * {@link StoreThreshold#INDEX_VARIANT_COMBINATIONS}, only the shown entry is written and the document is marked as
+ * <i>loose</i>. Scans by statements with declarations examine each loose document. Used once.
  */
 final class VariantEntries {
 
@@ -61,7 +61,7 @@ final class VariantEntries {
         return entries;
     }
 
-    /** What is shown, then what else a statement may see. */
+    /** Returns the shown value, and then the other values that a statement may see. */
     private List<Value> variants(Node.Branch root, Path path) {
         List<Value> values = new ArrayList<>();
         if (DocumentEntries.isOfId(path)) {

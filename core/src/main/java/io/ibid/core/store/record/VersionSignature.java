@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A server's signature on one version of a document, as it travels with an entry. Immutable.
  *
  * <p>The signed form of a version is a complete delta of its live cells. Replicas with equal version vectors have equal
- * live cells, but each purges removals in its own time. So the signature carries what the server knew of removals, and
+ * live cells, but each purges removals in its own time. So the signature carries the server's state of removals, and
  * any replica of the version can rebuild the signed form from its own cells.
  *
  * @param proof begins with the {@link #authority}; the rest is opaque to the store
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 public record VersionSignature(byte[] proof, @Nullable Delta removals) {
 
-    /** A short name for a certificate authority: the last four bytes of its key. */
+    /** Returns a short name for a certificate authority: the last four bytes of its key. */
     public static int idOf(PeerKey authority) {
         return new ByteReader(authority.bytes())
                 .skip(PeerKey.LENGTH - Integer.BYTES)
@@ -34,14 +34,14 @@ public record VersionSignature(byte[] proof, @Nullable Delta removals) {
     }
 
     /**
-     * The {@linkplain #idOf id} of the authority that the proof names. A device gets another one when it logs in at
-     * another region.
+     * Returns the {@linkplain #idOf id} of the authority that the proof names. A device gets another one when it logs
+     * in at another region.
      */
     public int authority() {
         return proof.length < Integer.BYTES ? 0 : new ByteReader(proof).fixed32();
     }
 
-    /** The form in which a server signs its version of the document. */
+    /** Returns the form in which a server signs its version of the document. */
     public static Delta signedForm(Document document) {
         VersionVector reap = document.reap();
         Slots slots = document.slots();
@@ -55,13 +55,13 @@ public record VersionSignature(byte[] proof, @Nullable Delta removals) {
                 document.vv(), reap, document.epochs(), slots.live(), true, VersionVector.EMPTY, document.hint());
     }
 
-    /** The part of a signed form that a signature carries. */
+    /** Returns the part of a signed form that a signature carries. */
     public static @Nullable Delta removalsOf(Delta signedForm) {
         boolean hasNone = signedForm.reap().isEmpty() && signedForm.epochs().isEmpty() && signedForm.hint() == null;
         return hasNone ? null : with(signedForm, signedForm.vv(), new Slots(0));
     }
 
-    /** The form that the server has signed, if this signature is of the version with these events and cells. */
+    /** Returns the form that the server has signed, if this signature is of the version with these events and cells. */
     public Delta signedForm(VersionVector vv, Slots slots) {
         return removals == null
                 ? new Delta(

@@ -1,12 +1,13 @@
 /**
- * How a document stands in the store, byte by byte, and under which key.
+ * The byte formats of stored documents and of their keys.
  *
- * <p>A {@link io.ibid.core.store.record.Record} is the value that readers are shown, in the binary form, and behind it
- * the causal part. {@link io.ibid.core.store.record.RecordWriter} writes it; where the value says it already, the
- * causal part leaves it out. Actors, stores and collections are numbers there, which
- * {@link io.ibid.core.store.record.Names} gives out. {@link io.ibid.core.store.record.Keys} is the whole key space.
+ * <p>A {@link io.ibid.core.store.record.Record} holds the value that readers see, in the binary encoding, followed by
+ * the causal metadata. {@link io.ibid.core.store.record.RecordWriter} writes it, and omits the metadata that the value
+ * already implies. Actors, stores and collections are stored as numbers, which {@link io.ibid.core.store.record.Names}
+ * assigns. {@link io.ibid.core.store.record.Keys} defines the whole key space.
  *
- * <p>Everything else in {@code store} builds on this; it calls the CRDT kernel and no other subpackage.
+ * <p>All other subpackages of {@code store} build on this one. It uses the package {@code crdt}, and no other
+ * subpackage.
  */
 @NullMarked
 package io.ibid.core.store.record;
