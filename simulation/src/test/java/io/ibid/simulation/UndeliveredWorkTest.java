@@ -14,6 +14,7 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Absences;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
@@ -135,6 +136,31 @@ class UndeliveredWorkTest {
         logIn("ann", Permissions.ALL);
         logIn("ben", Permissions.ALL);
         assertThat(List.of(text(server, "a/ann"), text(server, "a/ben"))).containsOnly("draft");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, true", "ben, true", "ben, false"})
+    void after_a_salvage_has_lost_the_users_their_work_is_hidden_from_all_and_delivered(String next, boolean isKnown) {
+        annIsOffline(Permissions.ALL);
+        put("a/ann", "draft");
+        LoginTable.User ann = new LoginTable.User(0, "ann", Permissions.ALL.toValue(), LoginTable.LOGGED_IN);
+        List<SidePut> salvaged =
+                List.of(isKnown ? ann.put() : ann.removal(), LoginTable.putUsersLostAt(put("b/ann", "draft")));
+        database().writer().submit(head -> head.localState(salvaged), decided -> {});
+        lab.run(200);
+
+        logInOffline(next, Shops.of("a"));
+        assertThat(undelivered())
+                .containsExactly(
+                        "a/ann change hidden otherUser <unknown user>", "b/ann change hidden otherUser <unknown user>");
+        assertThat(Lab.knows(till, PHOTOS, "a/ann")).isFalse();
+
+        sync();
+        assertThat(List.of(text(server, "a/ann"), text(till, "a/ann"))).containsOnly("draft");
+        assertThat(Lab.knows(server, PHOTOS, "b/ann")).isFalse();
+        logIn("carl", Permissions.ALL);
+        assertThat(text(server, "b/ann")).isEqualTo("draft");
+        assertThat(undelivered()).isEmpty();
     }
 
     @Test
@@ -687,6 +713,37 @@ class UndeliveredWorkTest {
         logInOffline("ben", Shops.of("b"));
 
         assertThat(Lab.knows(till, "drafts", "1")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void without_stored_scopes_a_login_hides_forbidden_work_at_once_and_loses_none(boolean staysLocal) {
+        annIsOffline(Permissions.ALL);
+        SyncScopes local = new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY)));
+        database().sync().restrictTo(local);
+        lab.write(till, t -> Lab.insert(t, "drafts", "1"));
+        put("a/2", "delivered");
+        sync();
+        lab.run(60_000);
+        List<SidePut> lost = List.of(LocalStateTable.put("sync", "withheld from servers", null));
+        database().writer().submit(head -> head.localState(lost), decided -> {});
+        lab.run(200);
+        till.die(false);
+        lab.start(till, List.of(), ALL_PHOTOS);
+
+        logInOffline("ben", Shops.of("b"));
+        assertThat(List.of(Lab.knows(till, "drafts", "1"), Lab.knows(till, PHOTOS, "a/2")))
+                .containsOnly(false);
+
+        if (staysLocal) {
+            database().sync().restrictTo(local);
+            lab.run(200);
+        } else {
+            database().sync().connect(server.address());
+            logIn("ben", Permissions.ALL);
+        }
+        assertThat(Lab.knows(till, "drafts", "1")).isTrue();
+        assertThat(Lab.knows(server, "drafts", "1")).isEqualTo(!staysLocal);
     }
 
     // ---- changes of user

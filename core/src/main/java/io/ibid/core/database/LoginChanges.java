@@ -77,6 +77,8 @@ final class LoginChanges {
         this.isServer = config.sync().isServer();
         this.evictsForbidden = !Ablation.NOREVOKE.isOn();
         database.writer().whenRecovered(this::retryNow);
+        database.writer().whenRecovered(deliveries::saveScopesIfDue);
+        deliveries.whenCollectionBecomesLocal(this::showLocalCollections);
     }
 
     void apply(Login login, Caller caller) {
@@ -97,6 +99,13 @@ final class LoginChanges {
     /** A salvage may have brought back an earlier user, or documents that the login may not read. */
     void reapply() {
         if (newest != null && queue.isEmpty()) {
+            enqueue(newest);
+        }
+    }
+
+    /** A login that precedes the sync scopes may have hidden documents of a collection that stays on the device. */
+    private void showLocalCollections() {
+        if (newest != null && queue.size() <= 1) {
             enqueue(newest);
         }
     }
@@ -168,9 +177,6 @@ final class LoginChanges {
             if (sweep.evicted() > 0) {
                 log.info("Evicted {} documents that this device is no longer permitted to hold", sweep.evicted());
             }
-            if (sweep.hasSkipped()) {
-                repeatOnceScopesAreKnown(rights);
-            }
             Runnable end = () -> submit(sweep::end, ended -> restore(login.restore()));
             if (sweep.mayLeaveContents()) {
                 trimming.dropForbidden(unlessFailed(() -> discardContents(end)));
@@ -201,16 +207,6 @@ final class LoginChanges {
      */
     private boolean isSuperseded(Rights rights) {
         return newest != null && newest.userId() != null && !newest.equals(rights);
-    }
-
-    private void repeatOnceScopesAreKnown(Rights rights) {
-        env.timers().after(RETRY_DELAY_MS, () -> {
-            if (rights.equals(newest) && deliveries.knowsScopes()) {
-                enqueue(rights);
-            } else if (rights.equals(newest)) {
-                repeatOnceScopesAreKnown(rights);
-            }
-        });
     }
 
     /** Only the newest login restores. Otherwise the restored work could get commits that count as the next user's. */

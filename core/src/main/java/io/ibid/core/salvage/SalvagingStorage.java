@@ -320,10 +320,7 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
-    /**
-     * Looks after the files beside the store. A failure costs no write, and the next change of a name or the next
-     * opening tries again.
-     */
+    /** Maintains the files beside the store. A failure costs no write, and the next fsync tries again. */
     private void tidy(Storage storage) {
         try {
             long nowMs = surroundings.clock().wallMs();
@@ -337,7 +334,8 @@ public final class SalvagingStorage implements Storage {
                 }
             }
         } catch (IOException | IbidException failure) {
-            LOG.info("Updating the spare files of the store {} failed: {}", files.folder(), failure.getMessage());
+            areNamesStale.set(true);
+            LOG.debug("Updating the spare files of the store {} failed: {}", files.folder(), failure.getMessage());
         }
     }
 

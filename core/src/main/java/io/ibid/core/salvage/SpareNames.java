@@ -123,8 +123,13 @@ public final class SpareNames {
         }
     }
 
-    /** Puts back what the store has lost, unless the copy is of another history. */
-    static void restore(List<Batch.Put> entries, DamagedTables tables, long headCommit) {
+    /**
+     * Puts back the entries that the store has lost, unless the copy is of another history.
+     *
+     * @return whether the store's users are certain afterwards. They are not if it may have lost some, and the copy
+     *     could not replace them
+     */
+    static boolean restore(List<Batch.Put> entries, DamagedTables tables, long headCommit) {
         Snapshot snapshot = tables.snapshot();
         int formerUser = LoginTable.presentNumber(snapshot);
         boolean isForeign = false;
@@ -150,6 +155,14 @@ public final class SpareNames {
         }
         tables.endStep();
         noteLostChangeOfUser(formerUser, tables, headCommit);
+        if (!tables.mayHaveLost(Keys.LOCAL_STATE)) {
+            return true;
+        }
+        if (entries.isEmpty() || isForeign) {
+            return false;
+        }
+        // A copy that is ahead shows that the lost change of user came after all commits that are left.
+        return !areUsersAhead || LoginTable.user(tables.snapshot(), formerUser) != null;
     }
 
     /**

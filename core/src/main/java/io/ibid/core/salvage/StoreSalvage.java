@@ -11,6 +11,7 @@ import io.ibid.core.store.check.DamagedTables;
 import io.ibid.core.store.check.Rebuild;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
@@ -93,8 +94,8 @@ public final class StoreSalvage {
             boolean rebuilds = damage.hasLosses() || mode == Mode.THOROUGH;
             Rebuild rebuild = new Rebuild(tables);
             long head = rebuilds ? rebuild.findHead() : 0;
-            if (rebuilds) {
-                SpareNames.restore(spareEntries, tables, head);
+            if (rebuilds && !SpareNames.restore(spareEntries, tables, head) && head > 0) {
+                LoginTable.putUsersLostAt(head).writeTo(tables.batch(), head);
             }
             for (String sentence : damage.sentences()) {
                 tables.lose(

@@ -65,7 +65,7 @@ public final class Destruction {
                             .anyMatch(entry -> Arrays.equals(entry.key(), key) && Arrays.equals(entry.value(), value));
                     boolean isName = isName(key, Keys.ACTORS) || isName(key, Keys.COLLECTION_NAMES);
                     isTotal |= key[0] == Keys.PARTS || (isName && !isSpared && isInTable(after, key));
-                    coversUsers |= isOfUsers(key) && !isSpared;
+                    coversUsers |= spare.isEmpty() || (isOfUsers(key) && !isSpared);
                 }
             });
         } catch (IOException failure) {
@@ -163,7 +163,10 @@ public final class Destruction {
         return isDestroyed;
     }
 
-    /** Whether both copies of a user's entry are destroyed, so that the device cannot tell who has written what. */
+    /**
+     * Whether the device cannot tell who has written what: both copies of a user's entry are destroyed, or the spare
+     * file is destroyed together with entries that may have been a user's.
+     */
     public boolean coversUsers() {
         return coversUsers;
     }

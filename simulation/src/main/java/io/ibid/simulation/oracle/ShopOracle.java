@@ -64,6 +64,9 @@ public final class ShopOracle {
 
         private boolean isGivenUp;
 
+        /** Whether damage has left its device unable to tell who made the write. */
+        private boolean isAuthorLost;
+
         /**
          * The events that the device has deleted together with this one; null before that, and once another peer has
          * shown the document alive.
@@ -197,8 +200,9 @@ public final class ShopOracle {
     }
 
     /**
-     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell,
-     * once it lists a loss. Until then the damage may be corrected, or not met yet.
+     * Once a device lists a loss, it need not deliver a content whose rows are destroyed. If it can no longer tell a
+     * write's author, it must still hide and deliver the write, but any login may send it. Until the device lists the
+     * loss, the damage may be corrected, or not met yet.
      */
     public void damaged(int device, Published state, Destruction destruction) {
         for (Write write : writes) {
@@ -206,7 +210,7 @@ public final class ShopOracle {
                 continue;
             }
             if (destruction.coversUsers()) {
-                write.isGivenUp = true;
+                write.isAuthorLost = true;
                 write.wasPermitted = true;
             }
             if (write.content != null && destruction.covers(write.content)) {
@@ -315,7 +319,7 @@ public final class ShopOracle {
             if (write.device() == device
                     && write.commit <= synced
                     && isOfPresentUser(write)
-                    && oracle.shares().count("I17", isOwed(write))) {
+                    && oracle.shares().count("I17", isOwed(write) && !write.isAuthorLost)) {
                 if (!hasReached(SERVER, write)) {
                     throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
                 }

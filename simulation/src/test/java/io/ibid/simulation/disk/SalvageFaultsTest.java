@@ -331,6 +331,22 @@ class SalvageFaultsTest {
     }
 
     @Test
+    void the_users_are_uncertain_only_if_the_spare_names_are_lost_too() throws IOException {
+        for (boolean losesNames : List.of(false, true)) {
+            SimulatedFolder folder = damaged("journal-1.wal", 600, 100);
+            if (losesNames) {
+                folder.delete("names");
+            }
+            try (Storage storage = open(folder);
+                    Store store = Store.open(storage, identity, clock, randomness);
+                    Published state = store.published()) {
+                assertThat(store.storeId()).isNotEqualTo(storeId);
+                assertThat(LoginTable.usersLostAt(state.image())).isEqualTo(losesNames ? state.commitId() : null);
+            }
+        }
+    }
+
+    @Test
     void a_change_of_user_that_the_journal_has_lost_is_left_to_be_repeated() {
         SimulatedFolder folder = original.afterKill();
         Storage writing = open(folder);

@@ -75,7 +75,8 @@ public final class LoginDecision {
 
     /**
      * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one
-     * in the same commit.
+     * in the same commit. If a salvage has lost the users, the former user counts as another one whoever logs in, so
+     * that work is delivered but never shown.
      *
      * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that
      *     user's own
@@ -83,8 +84,13 @@ public final class LoginDecision {
      */
     public Change switchUser(Head head, boolean hasSynced, long lastCommitMax) {
         Image image = head.image();
-        User former = LoginTable.present(image);
         List<SidePut> puts = new ArrayList<>();
+        User former = LoginTable.present(image);
+        User unknown = unknownUser(image);
+        if (unknown != null) {
+            former = unknown;
+            puts.addAll(List.of(unknown.put(), LoginTable.putUsersLostAt(null)));
+        }
         if (former == null ? hasSynced : !former.permissions().equals(permissions.toValue())) {
             puts.add(WriteRightsHistory.addPresent(image));
         }
@@ -101,6 +107,17 @@ public final class LoginDecision {
         }
         long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
         return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, puts);
+    }
+
+    /**
+     * Returns the user who replaces the present one after a salvage has lost the users, or null. Any login that may
+     * write a document sends this user's copy of it. A regional server, whose id is empty, has no users to tell apart.
+     */
+    private @Nullable User unknownUser(Image image) {
+        Long lostAt = userId.isEmpty() ? null : LoginTable.usersLostAt(image);
+        return lostAt == null
+                ? null
+                : new User(LoginTable.presentNumber(image), LoginTable.UNKNOWN_USER, Permissions.ALL.toValue(), lostAt);
     }
 
     /** Repeats the change of user that a salvage has lost, if there is one. This precedes every other step. */
@@ -145,6 +162,7 @@ public final class LoginDecision {
         ReadRules rules = LoginTable.readRules(image);
         return (former == null || former.id().equals(userId))
                 && LoginTable.lostChange(image) == null
+                && unknownUser(image) == null
                 && (permissions.readsEverything()
                         || (rules != null && rules.isSwept() && rules.rules().equals(readRules())));
     }
@@ -167,7 +185,7 @@ public final class LoginDecision {
         OwnChanges own = new OwnChanges(head.newest(), delivery);
         own.forEachUndelivered(record -> {
             if (own.hasUndeliveredUpTo(record, leftAt)) {
-                transaction.hide(record.key());
+                transaction.hide(record.key(), false);
             }
             return true;
         });
@@ -179,9 +197,12 @@ public final class LoginDecision {
         SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
         int number = -1;
         for (User user : LoginTable.users(image)) {
+            if (user.number() == former.number()) {
+                continue;
+            }
             if (user.id().equals(userId)) {
                 number = user.number();
-            } else if (user.number() == former.number() || retained.hasCopies(user.number())) {
+            } else if (retained.hasCopies(user.number())) {
                 taken.add(user.number());
             } else {
                 puts.add(user.removal());
@@ -211,7 +232,6 @@ public final class LoginDecision {
         private @Nullable ChangeEntry position;
         private long evicted;
         private boolean isAtEnd;
-        private boolean hasSkipped;
         private boolean mayLeaveContents;
 
         private Sweep() {}
@@ -219,11 +239,6 @@ public final class LoginDecision {
         /** Whether the last step has ended the scan. */
         public boolean isAtEnd() {
             return isAtEnd;
-        }
-
-        /** Whether documents have stayed because the sync scopes are not known yet, so that another sweep is needed. */
-        public boolean hasSkipped() {
-            return hasSkipped;
         }
 
         /** How many documents the steps have evicted. */
@@ -250,7 +265,7 @@ public final class LoginDecision {
          */
         public Change end(Head head) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
-            return isAtEnd && !hasSkipped && !rules.isSwept()
+            return isAtEnd && !rules.isSwept()
                     ? head.localState(List.of(new ReadRules(rules.rules(), rules.since(), true).put()))
                     : Change.NOTHING;
         }
@@ -258,7 +273,6 @@ public final class LoginDecision {
         /** Returns whether the scan has reached its end. */
         private boolean evictNext(Head head, Transaction transaction, long since) {
             StoreThreshold batch = StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS;
-            OwnChanges own = new OwnChanges(head.newest(), delivery);
             long evictedBefore = evicted;
             ChangeEntry from = position;
             try (ChangeScan scan =
@@ -270,8 +284,9 @@ public final class LoginDecision {
                     }
                     position = entry;
                     Record record = entry.evicted() || mayStay(entry, since) ? null : head.record(entry.key());
-                    if (record != null && mustGo(entry, record, own)) {
-                        transaction.hide(entry.key());
+                    if (record != null) {
+                        // With unknown scopes, a server may have acknowledged the commit without getting the document.
+                        transaction.hide(entry.key(), entry.origin() == null && !delivery.knowsScopes());
                         if (batch.isReachedBy(++evicted - evictedBefore)) {
                             break;
                         }
@@ -289,14 +304,6 @@ public final class LoginDecision {
             return !DocumentKey.isOfUsers(key.collection())
                     || permissions.mayRead(key.collection(), key.id())
                     || (entry.origin() == null && (entry.commit() > since || delivery.isLocal(key.collection())));
-        }
-
-        private boolean mustGo(ChangeEntry entry, Record record, OwnChanges own) {
-            if (entry.origin() == null && !delivery.knowsScopes() && !own.isUndelivered(record)) {
-                hasSkipped = true; // a server may have acknowledged the commit without getting the document
-                return false;
-            }
-            return true;
         }
     }
 

@@ -79,9 +79,11 @@ final class Retainer {
      */
     @Nullable
     Document copyOf(Pending pending, Record record) {
-        if (retention.documentsMax() == 0 || !isUndelivered(pending)) {
-            return null;
-        }
+        return retention.documentsMax() == 0 || !isUndelivered(pending) ? null : retain(pending, record);
+    }
+
+    /** Returns the copy to retain as {@link #copyOf} does, whether or not the document is delivered. */
+    Document retain(Pending pending, Record record) {
         Record earlier = earlierCopy(pending);
         Document copy = record.document();
         if (earlier != null) {

@@ -369,11 +369,15 @@ public final class Transaction implements Target {
                 key, retainer.user(userId), isMeant.and(content -> retainer.isOf(userId, content))));
     }
 
-    /** Evicts a stored document or tombstone because of a login. Its undelivered changes stay as a suspended copy. */
-    void hide(DocumentKey key) {
+    /**
+     * Evicts a stored document or tombstone because of a login. Its undelivered changes stay as a suspended copy.
+     *
+     * @param isInDoubt whether to retain a copy even if the acknowledgements show the document as delivered
+     */
+    void hide(DocumentKey key, boolean isInDoubt) {
         Pending pending = load(key);
         Record record = Objects.requireNonNull(pending.base);
-        Document copy = retainer.copyOf(pending, record);
+        Document copy = isInDoubt ? retainer.retain(pending, record) : retainer.copyOf(pending, record);
         if (copy != null) {
             Record earlier = retainer.earlierCopy(pending);
             sidePuts.add(

@@ -16,10 +16,14 @@ public final class LoginTable {
     /** In place of a commit: the present user has not logged out. */
     public static final long LOGGED_IN = Long.MAX_VALUE;
 
+    /** The id under which a store retains work whose author a salvage has lost. No login has it. */
+    public static final String UNKNOWN_USER = "<unknown user>";
+
     private static final String LOGIN = "login";
     private static final String USERS = "users";
     private static final String PRESENT = "user";
     private static final String LOST_CHANGE = "lost change to";
+    private static final String USERS_LOST = "users lost at";
     private static final String TURN = "user since";
 
     private static final String FORMER_RIGHTS = "former rights";
@@ -102,6 +106,21 @@ public final class LoginTable {
     /** @param number null removes the entry */
     public static SidePut putLostChange(@Nullable Integer number) {
         return LocalStateTable.put(LOGIN, LOST_CHANGE, number == null ? null : Value.of(number.intValue()));
+    }
+
+    /**
+     * Returns the commit up to which a salvage has left it uncertain who wrote, or null if there is none. The next
+     * login assigns those commits to {@link #UNKNOWN_USER}, and removes the entry.
+     */
+    public static @Nullable Long usersLostAt(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, USERS_LOST) instanceof Value.Int(long commit)
+                ? commit
+                : null;
+    }
+
+    /** @param commit null removes the entry */
+    public static SidePut putUsersLostAt(@Nullable Long commit) {
+        return LocalStateTable.put(LOGIN, USERS_LOST, commit == null ? null : Value.of(commit.longValue()));
     }
 
     /** The last commit of the users before the present one; 0 if there were none. */

@@ -75,6 +75,11 @@ public final class Deliveries implements DeliveryStatus {
      */
     private volatile @Nullable SyncScopes savedScopes;
 
+    /** Whether the storage has rejected {@link #savedScopes}, so that they must be written again. */
+    private boolean isSaveDue;
+
+    private Runnable localListener = () -> {};
+
     /** No later commit has left this store. Unlimited while there is a session. */
     private volatile long exposedUpTo;
 
@@ -163,10 +168,29 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     public void restrictTo(SyncScopes next) {
+        SyncScopes former = Objects.requireNonNullElse(areScopesSet ? scopes : savedScopes, scopes);
+        boolean addsLocal = next.byCollection().entrySet().stream()
+                .anyMatch(each -> each.getValue() == SyncScope.LOCAL_PEER_ONLY
+                        && former.of(each.getKey()) != SyncScope.LOCAL_PEER_ONLY);
         scopes = next;
         areScopesSet = true;
         // Without stored scopes, those of an earlier acknowledgement stay unknown until the next one.
         if (!isServer && knowsScopes()) {
+            saveScopes();
+        }
+        if (addsLocal) {
+            localListener.run();
+        }
+    }
+
+    /** Sets the listener that runs when new scopes keep a further collection on this device. */
+    public void whenCollectionBecomesLocal(Runnable listener) {
+        localListener = listener;
+    }
+
+    /** Writes the scopes again if the storage has rejected them. */
+    public void saveScopesIfDue() {
+        if (isSaveDue) {
             saveScopes();
         }
     }
@@ -216,14 +240,15 @@ public final class Deliveries implements DeliveryStatus {
                     }
                 }));
         SyncScopes next = new SyncScopes(withheld);
-        if (!next.equals(savedScopes)) {
+        if (isSaveDue || !next.equals(savedScopes)) {
+            isSaveDue = false;
             savedScopes = next;
             Value.Struct.Builder names = Value.Struct.builder();
             withheld.forEach((collection, scope) -> names.put(collection, Value.of(scope.name())));
             List<SidePut> puts = List.of(LocalStateTable.put(NAMESPACE, WITHHELD, names.build()));
             writer.submit(head -> head.localState(puts), decided -> {
                 if (decided instanceof Decided.Failed) {
-                    savedScopes = null; // the next acknowledgement saves them again
+                    isSaveDue = true;
                 }
             });
         }

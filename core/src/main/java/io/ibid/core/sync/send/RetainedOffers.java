@@ -213,12 +213,13 @@ final class RetainedOffers {
                     || authors.computeIfAbsent(copy.user(), this::permissionsOf).mayWrite(key.collection(), key.id());
         }
 
+        /** If a salvage has lost the author, only the present login restricts the copy. */
         private Permissions permissionsOf(int number) {
             return LoginTable.users(snapshot.image()).stream()
                     .filter(user -> user.number() == number)
                     .map(user -> Permissions.parse(user.permissions()))
                     .findAny()
-                    .orElse(Permissions.NONE);
+                    .orElse(Permissions.ALL);
         }
 
         /** A refusal names only the document, so the present user's copy is asked about alone. */
