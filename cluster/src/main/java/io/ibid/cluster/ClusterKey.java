@@ -47,8 +47,8 @@ public final class ClusterKey {
     }
 
     /**
-     * The key in a file with these contents. If they are text, line breaks at the end do not count, because editors and
-     * secret stores add and remove them.
+     * Returns the key that a file with these contents holds. If the contents are text, line breaks at the end are
+     * ignored, because editors and secret stores add and remove them.
      *
      * @throws IbidException {@code validation/invalid} for fewer than {@link #MIN_BYTES} bytes
      */
@@ -62,7 +62,7 @@ public final class ClusterKey {
         return new ClusterKey(withoutFinalLineBreaks(contents));
     }
 
-    /** The key of a new cluster. */
+    /** Generates the key of a new cluster. */
     public static ClusterKey random() {
         byte[] secret = new byte[MIN_BYTES];
         RANDOM.nextBytes(secret);
@@ -81,12 +81,14 @@ public final class ClusterKey {
         return Arrays.copyOf(contents, end);
     }
 
-    /** Sixteen hex digits that name the cluster and reveal nothing about the key. */
+    /** Returns sixteen hex digits that identify the cluster and reveal nothing about the key. */
     public String clusterId() {
         return clusterId;
     }
 
-    /** A secret of 32 bytes that is the same on all servers, and independent of those for other purposes. */
+    /**
+     * Derives a secret of 32 bytes that is the same on all servers, and independent of the secrets for other purposes.
+     */
     public byte[] derive(String purpose) {
         return hmac(derivingKey, purpose.getBytes(UTF_8));
     }
@@ -109,7 +111,9 @@ public final class ClusterKey {
         return sealed;
     }
 
-    /** The plaintext; empty if the message is damaged, or was not sealed with this key and purpose. */
+    /**
+     * Decrypts a message. The result is empty if the message is damaged, or was not sealed with this key and purpose.
+     */
     public Optional<byte[]> open(String purpose, byte[] sealed) {
         if (sealed.length < SEAL_OVERHEAD || sealed[0] != VERSION) {
             return Optional.empty();

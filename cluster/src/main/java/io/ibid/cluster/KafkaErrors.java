@@ -46,19 +46,23 @@ public final class KafkaErrors {
         }
     }
 
-    /** Whether a later attempt may succeed. */
+    /** Returns whether the failure is an outage, after which a later attempt may succeed. */
     public static boolean isOutage(IbidException failure) {
         return failure.code() == ErrorCode.CLUSTER_UNAVAILABLE || failure.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN;
     }
 
-    /** @param operation such as "create the topic t", which has changed nothing that matters */
+    /**
+     * Returns the error for a Kafka call that failed without a lasting effect.
+     *
+     * @param operation the call, such as "create the topic t"
+     */
     public static IbidException unavailable(String operation, KafkaException cause) {
         return new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "cannot " + operation + ": " + reason(cause), cause);
     }
 
     /**
-     * The messages of a failure and its causes. Kafka's outermost one often says only that a client could not be
-     * constructed.
+     * Joins the messages of a failure and its causes. Kafka's outermost message often says only that a client could not
+     * be constructed.
      */
     public static String reason(Throwable failure) {
         List<String> messages = new ArrayList<>();

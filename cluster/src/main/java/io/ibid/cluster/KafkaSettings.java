@@ -71,15 +71,17 @@ public final class KafkaSettings {
         this.passedThrough = passedThrough;
     }
 
-    /** Brokers that need neither TLS nor SASL. */
+    /** Returns the settings for brokers that need neither TLS nor SASL. */
     public static KafkaSettings of(String brokers) {
         return of(brokers, Map.of());
     }
 
     /**
+     * Validates the brokers' addresses and the operator's settings.
+     *
      * @param brokers {@code HOST:PORT[,...]}
-     * @param passedThrough Kafka client properties; each client gets those that it knows, and those that no client
-     *     knows, for plug-ins
+     * @param passedThrough Kafka client properties. Each client gets the properties that it knows, and also those that
+     *     no client knows, which a plug-in may need
      * @throws IbidException {@code validation/invalid} for a malformed address, or a setting that could lose data
      */
     public static KafkaSettings of(String brokers, Map<String, String> passedThrough) {
@@ -116,7 +118,7 @@ public final class KafkaSettings {
         return new IbidException(ErrorCode.VALIDATION, message);
     }
 
-    /** {@code HOST:PORT[,...]}. */
+    /** Returns the brokers as {@code HOST:PORT[,...]}. */
     public String brokers() {
         return brokers;
     }
@@ -125,7 +127,7 @@ public final class KafkaSettings {
         return passedThrough.containsKey(name);
     }
 
-    /** What the operator should know about the settings that were passed through. */
+    /** Returns a warning for each of the operator's settings that Kafka's clients will ignore. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         passedThrough.forEach((name, value) -> {
@@ -139,7 +141,7 @@ public final class KafkaSettings {
     }
 
     /**
-     * An idempotent producer with {@code acks=all}.
+     * Returns the configuration of an idempotent producer with {@code acks=all}.
      *
      * @param role names the client in logs and on the brokers
      */
@@ -151,8 +153,8 @@ public final class KafkaSettings {
     }
 
     /**
-     * A consumer without a group. It must seek, and fails with {@code OffsetOutOfRangeException} instead of skipping
-     * records.
+     * Returns the configuration of a consumer without a group. The consumer must seek, and it fails with
+     * {@code OffsetOutOfRangeException} instead of skipping records.
      */
     public Map<String, Object> consumer(String role) {
         Map<String, Object> config = client(role, ConsumerConfig.configNames());
@@ -181,7 +183,7 @@ public final class KafkaSettings {
                 || AdminClientConfig.configNames().contains(name);
     }
 
-    /** Only the brokers: the other settings may hold passwords. */
+    /** Returns only the brokers, because the other settings may hold passwords. */
     @Override
     public String toString() {
         return brokers;

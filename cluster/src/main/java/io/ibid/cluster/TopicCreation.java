@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a topic on brokers that may not let it choose every setting, as hosted services and the policies of companies
- * do.
+ * Creates a topic on brokers that may reject some of its settings, as hosted services and company policies do.
  *
  * @param fallbacks the values to try for settings whose first value is rejected
  */
@@ -27,9 +26,9 @@ public record TopicCreation(
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
 
     /**
-     * Creates the topic unless it exists, without the settings that the brokers reject.
+     * Creates the topic unless it exists, and omits the settings that the brokers reject.
      *
-     * @throws KafkaException if they reject it even so
+     * @throws KafkaException if the brokers reject the topic even without those settings
      */
     public void run(Admin admin) {
         try {
@@ -38,11 +37,11 @@ public record TopicCreation(
                 createWithAcceptedSettings(admin, rejection);
             }
         } catch (TopicExistsException createdMeanwhile) {
-            // That is the goal.
+            // Another server has created the topic, which is just as good.
         }
     }
 
-    /** Asks about each setting, because no two services word a rejection alike. */
+    /** Tries each setting in a dry run, because every service words its rejections differently. */
     private void createWithAcceptedSettings(Admin admin, KafkaException rejection) {
         Map<String, String> accepted = new TreeMap<>();
         settings.forEach((name, wanted) -> Stream.of(wanted, fallbacks.get(name))
@@ -59,7 +58,7 @@ public record TopicCreation(
                 accepted);
     }
 
-    /** Returns the rejection of the settings, or null. */
+    /** Requests the topic, and returns the exception with which the brokers rejected its settings, or null. */
     private @Nullable KafkaException tryCreate(Admin admin, Map<String, String> config, boolean isDryRun) {
         NewTopic request = new NewTopic(topic, partitions, (short) replicas).configs(config);
         try {
@@ -69,7 +68,7 @@ public record TopicCreation(
         } catch (PolicyViolationException | InvalidRequestException e) {
             return e;
         } catch (InvalidConfigurationException e) {
-            // Its subclasses are about the name, the replicas or the permissions.
+            // The subclasses of this exception reject the name, the replicas or the permissions, not a setting.
             if (e.getClass() != InvalidConfigurationException.class) {
                 throw e;
             }

@@ -27,10 +27,9 @@ final class Brokers {
     private Brokers() {}
 
     /**
-     * A client that has reached a broker, and whose calls all have a time limit.
+     * Returns a client that has reached a broker, and whose calls all have a time limit.
      *
-     * @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of
-     *     no use
+     * @throws IbidException {@code cluster/unavailable} if no broker responds, and another code if a retry cannot help
      */
     static Admin connect(KafkaSettings kafka) {
         Map<String, Object> config = kafka.admin("topics");
@@ -60,7 +59,7 @@ final class Brokers {
                 failure);
     }
 
-    /** Kafka's client reports only a timeout, whatever the cause. */
+    /** Connects to each address to find out why it fails. Kafka's client reports only a timeout, whatever the cause. */
     private static String probe(String[] addresses, String protocol) {
         List<String> reasons = new ArrayList<>();
         for (String address : addresses) {

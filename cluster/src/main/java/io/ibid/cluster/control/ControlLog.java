@@ -46,7 +46,7 @@ public final class ControlLog implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition advanced = lock.newCondition();
-    /** The offset of the next record to fold. Guarded by {@link #lock}. */
+    /** The offset of the next record to apply to the state. Guarded by {@link #lock}. */
     private long position;
 
     private volatile ControlState state = ControlState.EMPTY;
@@ -64,12 +64,12 @@ public final class ControlLog implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("ibid-control").daemon().start(this::follow);
     }
 
-    /** Sets what runs after each record. It must not block. */
+    /** Sets the listener that runs after each record. The listener must not block. */
     public void onChange(Runnable changed) {
         listener = changed;
     }
 
-    /** What this server has read so far. */
+    /** Returns the state after the records that this server has read so far. */
     public ControlState state() {
         return state;
     }
@@ -88,7 +88,8 @@ public final class ControlLog implements AutoCloseable {
     }
 
     /**
-     * Appends a record, and returns a state that includes it. The state tells whether an earlier record has won.
+     * Appends a record, and returns a state that includes it. That state shows whether an earlier, conflicting record
+     * has won.
      *
      * @param operation what the record does, such as "drop the database shop"
      * @throws IbidException {@code cluster/outcome-unknown}
@@ -96,7 +97,7 @@ public final class ControlLog implements AutoCloseable {
     public ControlState append(ControlRecord record, String operation) {
         Map<String, Object> config = kafka.producer("control");
         config.put("max.block.ms", APPEND_TIMEOUT.toMillis());
-        // Records are rare, and closing the producer stops its retries.
+        // Each record gets its own producer: records are rare, and closing the producer stops its retries.
         KafkaProducer<byte[], byte[]> producer = KafkaErrors.create(() -> new KafkaProducer<>(config));
         try {
             long offset = producer.send(new ProducerRecord<>(topic, 0, null, key.seal(topic, record.encode())))
@@ -162,7 +163,7 @@ public final class ControlLog implements AutoCloseable {
         try {
             consumer.poll(POLL).forEach(this::fold);
         } catch (WakeupException closing) {
-            // The loop ends.
+            // The log is closing, so the caller's loop ends.
         } catch (KafkaException e) {
             String reason = e instanceof OffsetOutOfRangeException
                     ? "records of it were deleted; restore a backup into a cluster with a new key"

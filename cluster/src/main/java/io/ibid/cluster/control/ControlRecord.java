@@ -7,13 +7,13 @@ import java.util.Optional;
 /** A record of the control topic: a CBOR map with a {@code type}. Applying a record a second time changes nothing. */
 public sealed interface ControlRecord {
     /**
-     * Creates a database, unless its id is taken.
+     * Creates a database, unless its id is in use.
      *
-     * @param topic holds the database's log, and tells it from earlier databases with this id
+     * @param topic holds the database's log, and distinguishes it from earlier databases with this id
      * @param keyFiles the bytes of the device key and the CA, by file name
      */
     record Create(String id, String topic, Value.Struct keyFiles) implements ControlRecord {
-        /** Without the keys. */
+        /** Omits the keys, which are secret. */
         @Override
         public String toString() {
             return "Create[" + id + ", " + topic + "]";
@@ -25,7 +25,7 @@ public sealed interface ControlRecord {
     /** Sets the operator key, if the current one has the previous generation. The first generation is 1. */
     record OperatorKey(long generation, Value.Binary hash) implements ControlRecord {}
 
-    /** Sets a value that never changes, unless it is set. */
+    /** Sets a value that never changes. The record has no effect if the value is already set. */
     record Constant(String name, String value) implements ControlRecord {}
 
     /**

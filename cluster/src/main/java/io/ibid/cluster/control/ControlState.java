@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fold of the control topic. Of two records that conflict, the first wins. Immutable.
+ * The result of applying all records of the control topic in order. Of two records that conflict, the first wins.
+ * Immutable.
  *
  * @param databases in the order of their creation
  * @param droppedTopics the topics of all databases that were ever dropped
@@ -32,10 +33,13 @@ public record ControlState(
     public static final ControlState EMPTY =
             new ControlState(List.of(), Set.of(), Map.of(), null, Map.of(), Recoveries.NONE);
 
-    /** Before an id, names the constant that says how often a single server had dropped it before it joined. */
+    /**
+     * Followed by a database id, this prefix names the constant that holds how often a single server had dropped that
+     * database before it joined the cluster.
+     */
     public static final String INHERITED_DROPS = "drops of ";
 
-    /** The database with this id, ignoring case. */
+    /** Returns the database with this id, ignoring case, or null. */
     public @Nullable Create database(String id) {
         for (Create database : databases) {
             if (database.id().equalsIgnoreCase(id)) {
@@ -53,12 +57,12 @@ public record ControlState(
         return !recoveries.halts().isEmpty() && !recoveries.halts(topic).isEmpty();
     }
 
-    /** Whether a topic once held a database, and no longer does. */
+    /** Returns whether a topic once held a database, and no longer does. */
     public boolean isRetired(String topic) {
         return droppedTopics.contains(topic) || recoveries.successors().containsKey(topic);
     }
 
-    /** 0 before the first operator key. */
+    /** Returns the generation of the operator key, or 0 if there is no key yet. */
     public long operatorKeyGeneration() {
         return operatorKey == null ? 0 : operatorKey.generation();
     }

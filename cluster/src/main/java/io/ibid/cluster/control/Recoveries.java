@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The logs that have lost records. Immutable.
+ * The databases whose logs have lost records, and the recoveries so far. Immutable.
  *
- * @param halts those that no recovery has ended yet
+ * @param halts the halts that no recovery has ended yet
  * @param successors for each topic that a recovery has replaced, the topic that took its place
  */
 public record Recoveries(List<Halt> halts, Map<String, String> successors) {
@@ -21,7 +21,7 @@ public record Recoveries(List<Halt> halts, Map<String, String> successors) {
         return halts.stream().filter(halt -> halt.topic().equals(topic)).toList();
     }
 
-    /** All topics that the database of this one had before. */
+    /** Returns all earlier topics of the database that now uses this topic. */
     public Set<String> predecessors(String topic) {
         Set<String> earlier = new HashSet<>();
         successors.forEach((replaced, successor) -> {

@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The settings of a topic, and those among them that could lose data.
+ * The settings of a topic, and the checks for settings that could lose data.
  *
- * @param config the effective configuration, with the brokers' defaults
+ * @param config the effective configuration, including the brokers' defaults
  */
 record TopicSettings(int replicas, Map<String, String> config) {
     /** The default of Kafka's producers, which is twice the size of a fragment. */
     private static final long MESSAGE_BYTES = 1 << 20;
 
-    /** Every setting that matters is explicit, so that the brokers' defaults do not apply. */
+    /**
+     * Returns the settings of a new topic. Every setting that matters is explicit, so that the brokers' defaults do not
+     * apply.
+     */
     static TopicSettings forNewTopic(int replicas) {
         Map<String, String> config = new HashMap<>(Map.of(
                 "cleanup.policy", "delete",
@@ -25,12 +28,12 @@ record TopicSettings(int replicas, Map<String, String> config) {
                 "max.message.bytes", String.valueOf(2 * MESSAGE_BYTES),
                 // Sealed records do not compress.
                 "compression.type", "producer",
-                // Brokers reject the timestamps of a server whose clock is wrong.
+                // Otherwise brokers reject the timestamps of a server whose clock is wrong.
                 "message.timestamp.type", "LogAppendTime",
-                // Trimming frees the disk by whole segments.
+                // Trimming frees disk space only in whole segments.
                 "segment.bytes", String.valueOf(128 << 20)));
         if (replicas == 1) {
-            // Kafka relies on replicas instead of fsync.
+            // Kafka relies on replicas instead of fsync, so a single replica must fsync each record.
             config.put("flush.messages", "1");
         }
         return new TopicSettings(replicas, config);
@@ -44,7 +47,7 @@ record TopicSettings(int replicas, Map<String, String> config) {
         }
     }
 
-    /** What is unsafe with any number of brokers. */
+    /** Returns the settings that are unsafe with any number of brokers. */
     List<Fault> faults() {
         List<Fault> faults = new ArrayList<>();
 
@@ -60,7 +63,7 @@ record TopicSettings(int replicas, Map<String, String> config) {
         return faults;
     }
 
-    /** What loses acknowledged writes when one broker is lost. */
+    /** Returns the settings that lose acknowledged writes when one broker is lost. */
     List<Fault> replicationFaults() {
         List<Fault> faults = new ArrayList<>();
         if (replicas < 2) {
@@ -73,7 +76,10 @@ record TopicSettings(int replicas, Map<String, String> config) {
         return faults;
     }
 
-    /** Services that speak Kafka's protocol may lack a setting. */
+    /**
+     * Adds a fault if the setting has an unsafe value. A missing setting passes, because other services that speak
+     * Kafka's protocol may lack it.
+     */
     private void require(List<Fault> faults, String name, String safe, String effect) {
         String value = config.getOrDefault(name, safe);
         if (!value.equals(safe)) {

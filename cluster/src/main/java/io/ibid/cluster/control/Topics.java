@@ -45,13 +45,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Names, creates, checks and deletes the topics of one cluster. Thread-safe. Calls block for a limited time, and throw
- * {@code cluster/unavailable} if Kafka does not respond or refuses.
+ * {@code cluster/unavailable} if Kafka does not respond or rejects them.
  */
 public final class Topics implements AutoCloseable {
     private static final Pattern CONTROL_TOPIC = Pattern.compile("ibid-([0-9a-f]{16})-control");
     private static final int REPLICAS = 3;
     private static final int ID_TIMEOUT_MS = 5_000;
-    /** Brokers learn of a new topic one after the other. */
+    /** How long a new topic may stay unknown to a broker. Brokers learn of it one after the other. */
     private static final Duration PROPAGATION = Duration.ofSeconds(5);
 
     private static final Duration PROPAGATION_POLL = Duration.ofMillis(20);
@@ -61,8 +61,9 @@ public final class Topics implements AutoCloseable {
     private final String clusterId;
 
     /**
-     * @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of
-     *     no use
+     * Connects to the brokers.
+     *
+     * @throws IbidException {@code cluster/unavailable} if no broker responds, and another code if a retry cannot help
      */
     public Topics(KafkaSettings kafka, ClusterKey key) {
         this.admin = Brokers.connect(kafka);
@@ -73,7 +74,7 @@ public final class Topics implements AutoCloseable {
         return "ibid-" + clusterId + "-control";
     }
 
-    /** The ids of all clusters on these brokers, as far as this client may see their topics. */
+    /** Returns the ids of all clusters on these brokers whose topics this client may see. */
     public List<String> clusters() {
         return names().stream()
                 .map(CONTROL_TOPIC::matcher)
@@ -123,7 +124,7 @@ public final class Topics implements AutoCloseable {
     }
 
     /**
-     * Checks that a topic keeps what it acknowledges.
+     * Checks that a topic's settings cannot lose acknowledged records.
      *
      * @return the risks that cannot be avoided because Kafka has only one broker
      * @throws IbidException {@code validation/invalid} if a setting could lose data
@@ -154,7 +155,7 @@ public final class Topics implements AutoCloseable {
     }
 
     /**
-     * Kafka's id of a topic, which a topic of the same name does not get again.
+     * Returns Kafka's id of a topic. A topic that is created again under the same name gets a new id.
      *
      * @throws DivergenceException if the topic is missing
      */
@@ -171,7 +172,10 @@ public final class Topics implements AutoCloseable {
         }
     }
 
-    /** A broker that is cut off may not know a new topic. So this asks the controller, by a dry run of creating it. */
+    /**
+     * Returns the error for a topic that a broker does not know. A broker that is cut off may not know a new topic, so
+     * this method asks the controller, by a dry run of creating the topic.
+     */
     private IbidException missing(String topic, KafkaException unknown) {
         NewTopic request = new NewTopic(topic, Optional.of(1), Optional.empty());
         try {
@@ -185,7 +189,7 @@ public final class Topics implements AutoCloseable {
         return new DivergenceException("the Kafka topic " + topic + " is missing");
     }
 
-    /** Only the first partition is used, so further ones do no harm. */
+    /** Reads a topic's settings. Only the first partition is used, so further partitions do no harm. */
     private TopicSettings settings(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         List<TopicPartitionInfo> partitions =
@@ -219,7 +223,7 @@ public final class Topics implements AutoCloseable {
         }
     }
 
-    /** The offset after the last record that Kafka has acknowledged. */
+    /** Returns the offset after the last record that Kafka has acknowledged. */
     public long endOffset(String topic, Duration timeout) {
         TopicPartition partition = new TopicPartition(topic, 0);
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(Math.toIntExact(timeout.toMillis()));
@@ -232,20 +236,20 @@ public final class Topics implements AutoCloseable {
         }
     }
 
-    /** Deletes those of the topics that exist. */
+    /** Deletes the topics, and skips any that do not exist. */
     public void delete(Collection<String> topics) {
         admin.deleteTopics(topics).topicNameValues().forEach((topic, deletion) -> {
             try {
                 await(deletion);
             } catch (UnknownTopicOrPartitionException deletedMeanwhile) {
-                // Every server deletes the topic of a dropped database.
+                // Every server deletes the topic of a dropped database, and another one was faster.
             } catch (KafkaException e) {
                 throw KafkaErrors.unavailable("delete the topic " + topic, e);
             }
         });
     }
 
-    /** Fails the calls that are running. */
+    /** Closes the client. Calls in flight fail. */
     @Override
     public void close() {
         admin.close(Duration.ZERO);

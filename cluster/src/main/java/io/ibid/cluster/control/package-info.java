@@ -1,6 +1,7 @@
 /**
- * What all servers of a cluster agree on, apart from the contents of databases. Each server folds the {@link
- * io.ibid.cluster.control.ControlRecord}s of one topic into the same {@link io.ibid.cluster.control.ControlState}.
+ * The state on which all servers of a cluster agree, apart from the contents of databases. Each server applies the
+ * {@link io.ibid.cluster.control.ControlRecord}s of one topic, and so arrives at the same
+ * {@link io.ibid.cluster.control.ControlState}.
  */
 @NullMarked
 package io.ibid.cluster.control;

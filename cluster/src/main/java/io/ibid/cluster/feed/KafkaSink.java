@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class KafkaSink implements Sink {
     private static final byte[] REQUERY_KEY = "{\"type\":\"requeryRequired\"}".getBytes(StandardCharsets.UTF_8);
 
-    /** An event holds a document twice. */
+    /** The largest record. An event holds both the old and the new version of a document. */
     private static final int RECORD_BYTES_MAX = 64 << 20;
 
-    /** What hosted services commonly allow. */
+    /** The largest record that hosted services commonly allow. */
     private static final int HOSTED_RECORD_BYTES_MAX = 8 << 20;
 
     private static final int BATCH_BYTES = 64 << 10;
@@ -52,8 +52,8 @@ final class KafkaSink implements Sink {
     private @Nullable Producer<byte[], byte[]> producer;
 
     /**
-     * Until the producer has succeeded it sends one event, so that retrying an event that Kafka rejects repeats no
-     * others.
+     * True until a new producer has sent its first event. It sends that event alone, so that retrying an event that
+     * Kafka rejects does not repeat other events.
      */
     private boolean isProbing;
 
@@ -112,7 +112,7 @@ final class KafkaSink implements Sink {
         }
     }
 
-    /** False if the call fails in the expected way. */
+    /** Waits for a call, and returns false if it fails with the expected exception. */
     private static boolean succeeds(Future<?> call, Class<? extends KafkaException> expected)
             throws ExecutionException, InterruptedException {
         try {
@@ -126,7 +126,10 @@ final class KafkaSink implements Sink {
         }
     }
 
-    /** Kafka's client sends to the addresses that the brokers advertise, whichever it was given. */
+    /**
+     * Returns the addresses that the brokers advertise. Kafka's client sends to these, whichever addresses it was
+     * given.
+     */
     @Override
     public List<String> referredHosts() throws SinkException, InterruptedException {
         try {
@@ -176,8 +179,9 @@ final class KafkaSink implements Sink {
     }
 
     /**
-     * A record must not join the batch of a large one: if the topic rejects that batch, Kafka's client splits and
-     * resends it in a tight loop.
+     * Returns how many events to send together: all up to and including the first large one. A record must not join the
+     * batch of a large one, because if the topic rejects that batch, Kafka's client splits and resends it in a tight
+     * loop.
      */
     private static int upToFirstLarge(List<FeedEvent> events) {
         long small = events.stream()
@@ -192,7 +196,7 @@ final class KafkaSink implements Sink {
             throws InterruptedException {
         Thread sender = Thread.currentThread();
         Callback onCompletion = (metadata, failure) -> {
-            // A record that fails at once, on the sender's thread, has none behind it.
+            // A record that fails at once, on the sender's thread, has no later records that could overtake it.
             if (failure != null
                     && firstFailure.compareAndSet(null, failure)
                     && !sender.equals(Thread.currentThread())) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaSinkType implements SinkType {
     private static final Pattern TOPIC = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}");
 
-    /** Kafka's own topics, and the logs of clusters. */
+    /** Matches Kafka's own topics and the logs of clusters. */
     private static final Pattern RESERVED_TOPIC = Pattern.compile("__.*|ibid-[0-9a-f]{16}-.*");
 
     private static final int PARTITIONS_DEFAULT = 10;
@@ -26,12 +26,16 @@ public final class KafkaSinkType implements SinkType {
 
     private final @Nullable KafkaSettings own;
 
-    /** For a server without brokers of its own: each feed names some. */
+    /** Creates the type for a server without brokers of its own. Each feed must then name its brokers. */
     public KafkaSinkType() {
         this.own = null;
     }
 
-    /** @param own the brokers of feeds that name none */
+    /**
+     * Creates the type for a server of a cluster.
+     *
+     * @param own the brokers for feeds that name none
+     */
     public KafkaSinkType(KafkaSettings own) {
         this.own = own;
     }
@@ -69,7 +73,10 @@ public final class KafkaSinkType implements SinkType {
                 .build();
     }
 
-    /** Properties can name this machine's files and classes, and the server's own brokers use its credentials. */
+    /**
+     * Requires the operator key for properties, which can name this machine's files and classes, and for the server's
+     * own brokers, which are reached with the server's credentials.
+     */
     @Override
     public boolean needsOperator(Fields configuration) {
         return configuration.has("properties") || !configuration.has("brokers");
@@ -87,7 +94,7 @@ public final class KafkaSinkType implements SinkType {
         return List.of("properties");
     }
 
-    /** Of the properties only the names, since values may be passwords. */
+    /** Lists only the names of the properties, since their values may be passwords. */
     @Override
     public Value.Struct describe(Fields configuration) {
         return Value.Struct.builder()

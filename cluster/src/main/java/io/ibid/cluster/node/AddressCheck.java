@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Tries each new server until it has responded once. One that stays in the group and never responds has a wrong
- * address. One thread.
+ * Probes each new server until it has responded once. A server that stays in the group and never responds has a wrong
+ * address. Confined to one thread.
  */
 final class AddressCheck {
-    /** A server that has died leaves the group sooner. */
+    /** The failed probes before a warning. A server that has died leaves the group sooner than that. */
     private static final int FAILURES_TO_WARN = 3;
 
     private static final int REACHED = -1;
@@ -25,7 +25,10 @@ final class AddressCheck {
         this.ask = ask;
     }
 
-    /** Returns the new warnings, at most one for each server ever. */
+    /**
+     * Probes the servers that have not responded yet, and returns the new warnings. Each server gets at most one
+     * warning.
+     */
     List<String> run(List<ServerInfo> servers) {
         failures.keySet().retainAll(servers);
         List<ServerInfo> unreached = servers.stream()

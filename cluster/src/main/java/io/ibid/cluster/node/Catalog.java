@@ -46,7 +46,7 @@ final class Catalog implements Agreement {
         return log.refresh(REFRESH_TIMEOUT);
     }
 
-    /** Creates an empty database; false if the id is taken. */
+    /** Creates an empty database. Returns false if the id is in use. */
     boolean create(String id) {
         if (refresh().database(id) != null) {
             return false;
@@ -59,7 +59,7 @@ final class Catalog implements Agreement {
         return created;
     }
 
-    /** Creates a safe topic, which no database has yet. */
+    /** Creates a topic with safe settings, which no database uses yet. */
     String createTopic(String databaseId) {
         String topic = topics.createFor(databaseId);
         try {
@@ -100,8 +100,8 @@ final class Catalog implements Agreement {
     }
 
     /**
-     * When all topics are copied to other brokers, the control topic gets a new id too, and the recorded ids no longer
-     * apply.
+     * Returns the name of the constant that records a topic's id. The name includes the control topic's id: when all
+     * topics are copied to other brokers, the control topic gets a new id too, and the recorded ids no longer apply.
      */
     private String idName(String topic) {
         return "topic-id " + controlTopicId + " " + topic;
@@ -113,7 +113,7 @@ final class Catalog implements Agreement {
                 "halt the database " + database.id());
     }
 
-    /** Continues a database in another topic; false if it was recovered or dropped meanwhile. */
+    /** Continues a database in another topic. Returns false if the database was recovered or dropped meanwhile. */
     boolean replace(Create database, String topic) {
         return topic.equals(log.append(new Replace(database.topic(), topic), "recover the database " + database.id())
                 .recoveries()
@@ -121,14 +121,14 @@ final class Catalog implements Agreement {
                 .get(database.topic()));
     }
 
-    /** Makes a database known to all servers; false if the id is taken. */
+    /** Makes a database known to all servers. Returns false if the id is in use. */
     boolean publish(Create database) {
         ControlState state = log.append(database, "create the database " + database.id());
         return state.topics().contains(database.topic())
                 || state.droppedTopics().contains(database.topic());
     }
 
-    /** Each server then deletes its replica. */
+    /** Drops a database. Each server then deletes its replica. */
     void drop(Create database) {
         log.append(new Drop(database.topic()), "drop the database " + database.id());
     }

@@ -33,13 +33,13 @@ final class ClusterHealth {
         this.brokers = kafka.brokers();
     }
 
-    /** Why the last {@link #checkKafka} failed; null if it did not. */
+    /** Returns why the last {@link #checkKafka} failed, or null if it succeeded. */
     @Nullable
     String kafkaError() {
         return kafkaError;
     }
 
-    /** The findings of the last {@link #checkTopics}. */
+    /** Returns the findings of the last {@link #checkTopics}. */
     List<String> warnings() {
         return warnings;
     }
@@ -64,7 +64,7 @@ final class ClusterHealth {
         kafkaError = error;
     }
 
-    /** Anybody with the right can change a topic's settings while servers run. */
+    /** Checks all topics again, because an administrator of Kafka can change their settings while servers run. */
     void checkTopics() {
         List<String> names = new ArrayList<>(catalog.state().topics());
         names.add(topics.control());

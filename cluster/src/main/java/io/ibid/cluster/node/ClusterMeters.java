@@ -33,7 +33,7 @@ final class ClusterMeters implements MeterBinder {
                 .register(meters);
     }
 
-    /** Idempotent. */
+    /** Registers the metrics of a replica, unless they are registered already. */
     void add(ReplicaSlot slot) {
         ofReplicas.computeIfAbsent(
                 slot,

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's place in a cluster on Kafka. {@link #open} it, start a {@code Server} with it, and close it after that
- * server. Thread-safe.
+ * One server's membership in a cluster on Kafka. {@link #open} it, start a {@code Server} with it, and close it after
+ * that server. Thread-safe.
  */
 public final class ClusterNode implements Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
@@ -81,7 +81,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         }
     }
 
-    /** The metrics of this server's replicas. */
+    /** Returns the metrics of this server's replicas. */
     public MeterBinder meters() {
         return meters;
     }
@@ -90,7 +90,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
      * Waits until the server is in the cluster and can serve its main database, by leading or by forwarding. If that
      * database is halted, the server only needs to be in the cluster, where an operator can reach it.
      *
-     * @throws IbidException if it would wait in vain
+     * @throws IbidException if the server cannot become ready
      */
     public void awaitReady(Server server) throws InterruptedException {
         WarmUp.run();
@@ -198,7 +198,8 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         if (!catalog.create(databaseId)) {
             return false;
         }
-        // A server that does not know the database would take its host name for one of the main database.
+        // Wait for the other servers. One that does not know the new database would route requests for its host name to
+        // the main database.
         Create created = catalog.state().database(databaseId);
         if (created != null) {
             joined.status.awaitKnown(joined.membership.servers(), created.topic());
@@ -223,7 +224,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         }
         catalog.drop(database);
         joined().status.awaitGone(joined().membership.servers(), database.topic());
-        // Without its topic, a leader that missed the drop can acknowledge nothing.
+        // Once the topic is deleted, a leader that missed the drop cannot acknowledge writes.
         DroppedDatabases.purge(connection, Set.of(database.topic()));
         return true;
     }

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Merges the {@link ReplicaReport}s of all servers into the servers and databases of {@code GET /api/v5/cluster}. */
 record ClusterReport(String ownAddress, List<Response> responses, List<Create> databases) {
 
-    /** @param replicas empty if the server did not respond */
+    /**
+     * One server's report.
+     *
+     * @param replicas empty if the server did not respond
+     */
     record Response(
             ServerInfo server,
             Value.Struct replicas,
@@ -63,7 +67,10 @@ record ClusterReport(String ownAddress, List<Response> responses, List<Create> d
                 .build();
     }
 
-    /** A replica that is cut off from Kafka does not know how far behind it is, but the other replicas show it. */
+    /**
+     * Describes one replica. A replica that is cut off from Kafka does not know its lag, so the lag is also measured
+     * against the other replicas.
+     */
     private static Value replicaRow(Response response, Create database, long end) {
         long lag = Math.max(response.number(database, "lag", 0), end - response.number(database, "offset", end));
         return Value.Struct.builder()
@@ -76,7 +83,10 @@ record ClusterReport(String ownAddress, List<Response> responses, List<Create> d
                 .build();
     }
 
-    /** A server that reports to lead in an earlier term has not yet learned that it was deposed. */
+    /**
+     * Returns the leader in the newest term. A server that claims to lead in an earlier term has not yet learned that
+     * it was deposed.
+     */
     private @Nullable String leaderOf(Create database) {
         long term = max(database, "term", Standing.NO_TERM);
         return responses.stream()

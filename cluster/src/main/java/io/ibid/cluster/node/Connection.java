@@ -7,7 +7,8 @@ import io.ibid.cluster.replica.KafkaLog;
 import io.ibid.core.error.IbidException;
 
 /**
- * What a server shares with the rest of its cluster: the topics, the control topic's contents, and the object store.
+ * The resources that a server shares with the rest of its cluster: the topics, the control topic's contents, and the
+ * object store.
  */
 record Connection(Topics topics, ControlLog log, Catalog catalog, ClusterObjects objects) implements AutoCloseable {
 

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The folders of this server's replicas. The only folder that it ever deletes is one whose marker names a dropped
- * database.
- */
+/** The folders of this server's replicas. A folder is deleted only if its marker names a dropped database. */
 record DataFolder(NodeOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 
@@ -29,9 +26,9 @@ record DataFolder(NodeOptions options) {
     }
 
     /**
-     * The marker of the main database; null if this server is new to the cluster.
+     * Returns the marker of the main database, or null if this server is new to the cluster.
      *
-     * @throws IbidException {@code validation/invalid} if it belongs to another cluster
+     * @throws IbidException {@code validation/invalid} if the folder belongs to another cluster
      */
     @Nullable
     Marker mainMarker() {

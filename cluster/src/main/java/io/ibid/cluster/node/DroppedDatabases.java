@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes what dropped databases leave behind. The server that drops a database deletes its topic and objects. Every
- * server does so again a little later, and after each start, because that server may have died, or a paused leader may
- * have made the brokers create the topic anew.
+ * server repeats the deletion a little later, and after each start, because the dropping server may have died, or a
+ * paused leader may have made the brokers create the topic again.
  */
 final class DroppedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedDatabases.class);
@@ -37,10 +37,10 @@ final class DroppedDatabases {
     }
 
     /**
-     * Deletes the folders of newly dropped databases, and purges what is due, which includes the topics that recoveries
-     * have replaced. One thread.
+     * Deletes the folders of newly dropped databases, and purges the topics that are due, including those that
+     * recoveries have replaced. Confined to one thread.
      *
-     * @param state this server has closed the replicas of the topics that are no longer in it
+     * @param state the control state. This server must have closed the replicas of all topics that are no longer in it
      */
     void cleanUp(ControlState state) {
         Set<String> dropped = state.droppedTopics();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster, as the folder of a single server that joins it sees it. */
+/** Gives {@link Join} access to the cluster, when a single server joins with its data. */
 record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
     private static final Logger LOG = LoggerFactory.getLogger(JoinTarget.class);
 
@@ -39,7 +39,7 @@ record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
         catalog.propose(ControlState.INHERITED_DROPS + databaseId, String.valueOf(count));
     }
 
-    /** The operator key comes first, so that a crash in between cannot lose it. */
+    /** Publishes the operator key before the database, so that a crash in between cannot lose the key. */
     @Override
     public boolean publish(String databaseId, String topic, Path folder, DataCipher cipher) {
         ApiKey saved = new ApiKeyFile(folder, cipher).read();

@@ -41,7 +41,7 @@ final class LocalReplicas implements Membership.Replicas {
     private final DataFolder data;
     private final DroppedDatabases remains;
 
-    /** By topic. */
+    /** The slots by topic. */
     private final Map<String, ReplicaSlot> slots = new ConcurrentHashMap<>();
 
     private volatile boolean leaving;
@@ -61,12 +61,14 @@ final class LocalReplicas implements Membership.Replicas {
         return slots.computeIfAbsent(database.topic(), topic -> new ReplicaSlot(database));
     }
 
-    /** Those of the cluster's databases, in the order of their creation. */
+    /** Returns the slots of the cluster's databases, in the order of their creation. */
     List<ReplicaSlot> slots() {
         return catalog.state().databases().stream().map(this::slot).toList();
     }
 
-    /** Also those of dropped databases whose folders this server has yet to delete. */
+    /**
+     * Returns {@link #slots()}, and also the slots of dropped databases whose folders this server has yet to delete.
+     */
     List<ReplicaSlot> allSlots() {
         return Stream.concat(slots().stream(), slots.values().stream())
                 .distinct()
@@ -104,7 +106,7 @@ final class LocalReplicas implements Membership.Replicas {
         return catalog.state().isHalted(slot.database().topic());
     }
 
-    /** Does not block, and does not wait for a rebalance. */
+    /** Resigns from the halted databases. Does not block, and does not wait for a rebalance. */
     synchronized void resignHalted() {
         for (ReplicaSlot slot : slots()) {
             if (isHalted(slot)) {
@@ -114,8 +116,8 @@ final class LocalReplicas implements Membership.Replicas {
     }
 
     /**
-     * Stops leading for good, and waits until no database is served. The replicas keep following, so that requests can
-     * be forwarded.
+     * Stops leading permanently, and waits until this server serves no database. The replicas keep following, so that
+     * requests can be forwarded.
      */
     void resignAll() {
         List<CompletableFuture<Void>> resignations;
@@ -127,7 +129,7 @@ final class LocalReplicas implements Membership.Replicas {
     }
 
     /**
-     * Closes the replicas of dropped and replaced topics, opens those of new ones, replaces those that have failed, and
+     * Closes the replicas of dropped and replaced topics, opens replicas for new topics, replaces failed replicas, and
      * reports divergence.
      */
     void reconcile() {
@@ -153,7 +155,10 @@ final class LocalReplicas implements Membership.Replicas {
         }
     }
 
-    /** Runs again until the control topic has the record, and after a restart if Kafka has lost that too. */
+    /**
+     * Appends a halt record for a replica that has diverged. This is retried until the control topic has the record,
+     * and again after a restart if Kafka has lost the record too.
+     */
     private void halt(Create database, ReplicaStatus diverged) {
         ControlState state = catalog.state();
         boolean isReported = state.recoveries().halts(database.topic()).stream()
@@ -171,7 +176,7 @@ final class LocalReplicas implements Membership.Replicas {
         try {
             catalog.requireSafe(topic);
         } catch (DivergenceException deleted) {
-            // The replica finds that too, and stays open for a recovery.
+            // The replica will detect the deleted topic itself, and stays open for a recovery.
         }
     }
 
@@ -227,7 +232,7 @@ final class LocalReplicas implements Membership.Replicas {
         }
     }
 
-    /** Call it after the last {@link #reconcile}. */
+    /** Closes all replicas. Call it after the last {@link #reconcile}. */
     void close() {
         for (ReplicaSlot slot : slots.values()) {
             try {

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server of a cluster is started.
+ * The options with which a server of a cluster is started.
  *
- * @param main the database of requests that name none; the others get folders beside its folder
- * @param name what operators and devices call this server
+ * @param main the database of requests that name none. The other databases get folders beside its folder
+ * @param name the name that operators and devices see for this server
  */
 public record NodeOptions(
         KafkaSettings kafka,
@@ -26,7 +26,7 @@ public record NodeOptions(
         Upstream upstream) {
 
     /**
-     * Whom the leader of the main database syncs with, as a regional server.
+     * The upstream servers with which a regional server's main database syncs, through its leader.
      *
      * @param setUp runs at the start of each term, before any statement
      */

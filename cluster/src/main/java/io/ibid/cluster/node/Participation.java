@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a node that runs once the server's ports are open: replicas, membership and their upkeep. Thread-safe.
+ * The part of a node that runs once the server's ports are open: the replicas, the group membership and their periodic
+ * maintenance. Thread-safe.
  */
 final class Participation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
@@ -44,7 +45,7 @@ final class Participation implements AutoCloseable {
     private final ScheduledExecutorService checker = thread("ibid-cluster-health");
     private final AtomicBoolean isReconcileQueued = new AtomicBoolean();
 
-    /** Confined to the reconciler. */
+    /** The hash of the operator key that was last saved. Confined to the reconciler. */
     private byte[] savedOperatorKey = {};
 
     Participation(NodeOptions options, Connection connection, ClusterMeters meters, Member self) {
@@ -103,7 +104,7 @@ final class Participation implements AutoCloseable {
         replicas.reconcile();
     }
 
-    /** Backups take the key's hash from the main database's folder. */
+    /** Saves the key's hash in the main database's folder, from which backups take it. */
     private void saveOperatorKey() {
         ApiKey key = catalog.operatorKey();
         if (key != null && !Arrays.equals(key.hash(), savedOperatorKey)) {
@@ -116,7 +117,10 @@ final class Participation implements AutoCloseable {
         }
     }
 
-    /** Where requests for a database go. A replica that is not following does not know the latest claim. */
+    /**
+     * Returns the server to which requests for a database go, or null. A replica that is not following does not know
+     * the latest claim, so the result of the last rebalance is used instead.
+     */
     @Nullable
     String leaderOf(Create database) {
         if (catalog.state().isHalted(database.topic())) {

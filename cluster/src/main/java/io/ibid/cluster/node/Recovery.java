@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out an operator's decision about a halted database. The chosen history is copied into a new topic, and one
- * control record then puts that topic in the place of the old one. Until that record nothing has changed, so a recovery
- * that fails can be repeated, with either choice. Thread-safe.
+ * control record then replaces the old topic with the new one. Nothing changes before that record, so a failed recovery
+ * can be repeated, with either choice. Thread-safe.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -45,7 +45,11 @@ final class Recovery {
         this.catalog = connection.catalog();
     }
 
-    /** @param reports of all servers */
+    /**
+     * Recovers a database with the chosen history.
+     *
+     * @param reports the reports of all servers
+     */
     void run(ReplicaSlot slot, History keep, List<Response> reports) {
         Create database = slot.database();
         if (!running.tryLock()) {
@@ -145,7 +149,7 @@ final class Recovery {
             DroppedDatabases.purge(connection, Set.of(topic));
             throw conflict(database, "it was recovered or dropped meanwhile");
         }
-        // Without its topic, a leader that missed the halt can acknowledge nothing.
+        // Once the old topic is deleted, a leader that missed the halt cannot acknowledge writes.
         DroppedDatabases.purge(connection, Set.of(database.topic()));
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one server reports about its own replicas. */
+/** Builds one server's report on its own replicas. */
 final class ReplicaReport {
     static final Value LEADER = Value.of("leader");
 
@@ -19,7 +19,7 @@ final class ReplicaReport {
     private ReplicaReport() {}
 
     /**
-     * One entry for each replica, by topic.
+     * Returns one entry for each replica, by topic.
      *
      * @param hashes whether to read and hash each store
      */

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database on this server, from its creation to its drop. Placement can assign it before its replica has opened,
- * and a replica that has failed is replaced. Thread-safe; only {@link #close} blocks.
+ * Holds one database's replica on this server, from the database's creation to its drop. Placement can assign the slot
+ * before its replica has opened, and a replica that has failed is replaced. Thread-safe; only {@link #close} blocks.
  */
 final class ReplicaSlot {
     private static final Duration CUT_OFF_TENURE = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ final class ReplicaSlot {
     private Phase phase = new Opening(false);
     private CompletableFuture<Void> resignation = CompletableFuture.completedFuture(null);
 
-    /** When placement last gave the database to this server. */
+    /** When placement last assigned the database to this server. */
     private long assignedAtNs = System.nanoTime();
 
     ReplicaSlot(Create database) {
@@ -46,7 +46,7 @@ final class ReplicaSlot {
         return phase instanceof Open open ? open : null;
     }
 
-    /** Whether the replica has yet to open, or failed before the given {@link System#nanoTime}. */
+    /** Returns whether the replica has yet to open, or failed before the given {@link System#nanoTime}. */
     synchronized boolean needsOpening(long failedBeforeNs) {
         return phase instanceof Opening || (phase instanceof Failed failed && failed.sinceNs() - failedBeforeNs < 0);
     }
@@ -81,7 +81,7 @@ final class ReplicaSlot {
         }
     }
 
-    /** The future completes once this server no longer serves the database. */
+    /** Stops leading. The future completes once this server no longer serves the database. */
     synchronized CompletableFuture<Void> resign() {
         switch (phase) {
             case Opening opening -> phase = new Opening(false);
@@ -104,9 +104,9 @@ final class ReplicaSlot {
     }
 
     /**
-     * A server may reach the group's coordinator but not the broker of this log, and must then offer the database to
-     * the others. If it gets the database back for lack of a better server, it keeps it for a while, so that rebalances
-     * do not follow each other at once.
+     * Returns whether this server should offer the database to the others, because it reaches the group's coordinator
+     * but not the broker of this log. If the server gets the database back for lack of a better one, it keeps the
+     * database for a while, so that rebalances do not follow each other immediately.
      */
     private boolean isCutOff() {
         return phase instanceof Open open
@@ -114,7 +114,7 @@ final class ReplicaSlot {
                 && (!open.replica().isCandidate() || System.nanoTime() - assignedAtNs > CUT_OFF_TENURE.toNanos());
     }
 
-    /** Null if this server cannot lead the database. */
+    /** Returns how fit this server is to lead the database, or null if it cannot lead it. */
     synchronized @Nullable Standing standing() {
         ReplicaStatus status = status();
         if (status.state() == State.FAILED || status.state() == State.DIVERGED || status.state() == State.CLOSED) {

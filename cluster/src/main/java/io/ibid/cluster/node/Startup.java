@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps with which a server founds or joins a cluster, and the mistakes for which it refuses to. */
+/** The steps with which a server founds or joins a cluster, and the checks that stop a misconfigured server. */
 final class Startup {
     private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -36,14 +36,14 @@ final class Startup {
     }
 
     /**
-     * Whether this server was in the cluster before. It then outlasts an outage of Kafka, while a new one more likely
-     * has a wrong address.
+     * Returns whether this server was in the cluster before. Such a server waits out an outage of Kafka, whereas a new
+     * server more likely has a wrong address.
      */
     boolean isRestart() {
         return marker != null;
     }
 
-    /** Waits before the next attempt, or throws the failure if waiting is of no use. */
+    /** Waits before the next attempt, or throws the failure if a retry cannot help. */
     void retryOrThrow(IbidException failure) {
 
         if (!isRestart()
@@ -76,7 +76,8 @@ final class Startup {
     }
 
     /**
-     * Gives the cluster this server's main database if it lacks it, and gives this server a folder for each database.
+     * Adds this server's main database to the cluster if it is missing there, and creates a local folder for each
+     * database.
      */
     void prepareDatabases(Topics topics, Catalog catalog, ClusterObjects objects) {
         data.delete(catalog.state().droppedTopics());
@@ -117,8 +118,7 @@ final class Startup {
     }
 
     /**
-     * Only the main database's topic is checked here. A fault of another one fails that database alone, when its
-     * replica opens.
+     * Checks only the main database's topic. A fault in another topic fails only that database, when its replica opens.
      */
     private static void requireSafe(Catalog catalog, Create main) {
         try {

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/** Asks the servers of the cluster for their {@link ReplicaReport}, and responds when they ask. Thread-safe. */
+/** Requests the {@link ReplicaReport} of each server of the cluster, and responds to their requests. Thread-safe. */
 final class StatusRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
@@ -24,7 +24,7 @@ final class StatusRequests {
 
     private final Member self;
     private final LocalReplicas replicas;
-    /** Hashing reads every store, so requests take turns. */
+    /** Serializes requests for hashes, because hashing reads every store. */
     private final ReentrantLock hashing = new ReentrantLock();
 
     StatusRequests(Member self, LocalReplicas replicas) {
@@ -32,7 +32,7 @@ final class StatusRequests {
         this.replicas = replicas;
     }
 
-    /** The responses of the servers, ordered by name. All are asked at once. */
+    /** Requests the reports of all servers in parallel, and returns the responses ordered by server name. */
     List<Response> ask(List<ServerInfo> servers, boolean hashes) {
         List<CompletableFuture<Response>> requests = servers.stream()
                 .sorted(Comparator.comparing(ServerInfo::name).thenComparing(ServerInfo::url))
@@ -78,7 +78,7 @@ final class StatusRequests {
         }
     }
 
-    /** This server's own report. */
+    /** Returns this server's own report. */
     Value.Struct report(boolean hashes) {
         if (!hashes) {
             return ReplicaReport.of(replicas.allSlots(), false);

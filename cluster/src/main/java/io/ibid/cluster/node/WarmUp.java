@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs statements on a database in memory. A follower runs none, so it would otherwise load their classes in the middle
- * of a failover.
+ * Runs statements on an in-memory database. A follower runs no statements, so it would otherwise load their classes in
+ * the middle of a failover.
  */
 final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);

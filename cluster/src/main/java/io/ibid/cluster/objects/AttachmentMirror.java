@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * check. One run at a time.
  */
 final class AttachmentMirror implements Runnable {
-    /** Searching for missing files takes at most a fiftieth of one thread's time. */
+    /**
+     * The pause after a search for missing files, as a multiple of its duration. So searching takes at most a fiftieth
+     * of one thread's time.
+     */
     private static final int REST_PER_SEARCH = 49;
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
@@ -59,7 +62,7 @@ final class AttachmentMirror implements Runnable {
         completeAtOffset = status.offset();
     }
 
-    /** Returns the time that it spent searching. */
+    /** Downloads all missing files, and returns the nanoseconds spent searching for them. */
     private long mirrorAll() {
         long searchNanos = 0;
         AttachmentId last = null;
@@ -88,7 +91,9 @@ final class AttachmentMirror implements Runnable {
         return head.isWhole() && head.isFile() && local.length(entry.id().toString()) != head.length();
     }
 
-    /** A content that is lost does not keep the others from being downloaded. */
+    /**
+     * Downloads one blob. If it is lost, the failure is kept for later, so that the other blobs are still downloaded.
+     */
     private void download(AttachmentId id) {
         try {
             if (!attachments.download(local, id.toString())) {
@@ -105,7 +110,10 @@ final class AttachmentMirror implements Runnable {
         }
     }
 
-    /** Whether a content that the object store lacks has lost its row too, which a replica may learn later. */
+    /**
+     * Returns whether a blob that the object store lacks has lost its row too. Waits for the replica to catch up,
+     * because the replica may see the row's removal only after the object is gone.
+     */
     static boolean isErased(Replica replica, AttachmentId id) {
         try (ConfirmedSnapshot state = replica.confirmedSnapshot(SNAPSHOT_TIMEOUT)) {
             return !BlobTable.isWhole(state.snapshot(), id);

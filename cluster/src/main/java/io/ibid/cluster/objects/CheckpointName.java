@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a checkpoint, ordered from the oldest state to the newest.
+ * The name of a checkpoint. Names sort from the oldest state to the newest.
  *
  * @param offset the first offset of the log that a replay on top of the checkpoint needs
- * @param createdAtMs its writer's clock, which only schedules the next checkpoint
- * @param random keeps apart the checkpoints of two servers
+ * @param createdAtMs the time on the writer's clock, which is used only to schedule the next checkpoint
+ * @param random distinguishes the checkpoints of two servers
  */
 record CheckpointName(long offset, long createdAtMs, int random) implements Comparable<CheckpointName> {
     private static final Pattern FORMAT = Pattern.compile("(\\d{18})-(\\d{1,18})-([0-9a-f]{8})");
@@ -25,7 +25,7 @@ record CheckpointName(long offset, long createdAtMs, int random) implements Comp
                 offset, System.currentTimeMillis(), ThreadLocalRandom.current().nextInt());
     }
 
-    /** Empty for a name that this version does not write. */
+    /** Parses a name. The result is empty for a name that this version does not write. */
     static Optional<CheckpointName> parse(String text) {
         Matcher parts = FORMAT.matcher(text);
         return parts.matches()

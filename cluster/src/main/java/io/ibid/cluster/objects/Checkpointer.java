@@ -23,8 +23,8 @@ final class Checkpointer implements Runnable {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * A checkpoint that is dated this long after an erasure certainly lacks the content, whichever server's clock has
-     * dated it.
+     * A margin for clock skew between servers. A checkpoint that is dated this long after an erasure certainly lacks
+     * the erased blob.
      */
     private static final long CLOCK_MARGIN_MS = 60_000;
 
@@ -42,10 +42,10 @@ final class Checkpointer implements Runnable {
 
     private long dueNanos;
 
-    /** The {@link Grace#lastErasureMs} that the newest checkpoint has. */
+    /** The {@link Grace#lastErasureMs} of the newest checkpoint. */
     private long coveredErasureMs;
 
-    /** How many of the kept checkpoints may still hold an erased content. */
+    /** How many of the kept checkpoints may still hold an erased blob. */
     private int uncleanCheckpoints;
 
     /** @param trimBefore deletes the log's records below an offset */
@@ -86,8 +86,9 @@ final class Checkpointer implements Runnable {
     }
 
     /**
-     * Reads add records to the log too, so its growth alone calls for a checkpoint only when it is large. An erased
-     * content leaves the log and the older checkpoint only with the second checkpoint after it.
+     * Returns whether a new checkpoint is needed. Reads add records to the log too, so growth without writes needs a
+     * checkpoint only when it is large. An erased blob leaves the log and the older checkpoint only with the second
+     * checkpoint after the erasure.
      */
     private boolean isNeeded() {
         try (ConfirmedSnapshot now = replica.localSnapshot()) {

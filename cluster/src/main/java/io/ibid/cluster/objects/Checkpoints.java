@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of one database. A checkpoint has every entry of a store, so a replica that loads one has the same
- * hash as the others. Any number of servers may use them at once.
+ * hash as the others. Any number of servers may use the checkpoints concurrently.
  *
- * <p>The file is a version byte, then a zlib stream: each entry's key and value behind their 32-bit lengths, and -1 at
- * the end.
+ * <p>The file is a version byte, then a zlib stream: each entry's key and value, each preceded by its 32-bit length,
+ * and -1 at the end.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
-    /** The newest one, and one to fall back to. */
+    /** How many checkpoints are kept: the newest one, and one to fall back to. */
     static final int KEPT = 2;
 
     private static final int VERSION = 1;
@@ -52,7 +52,7 @@ final class Checkpoints {
         this.prefix = store.prefix(topic) + "checkpoints/";
     }
 
-    /** The finished checkpoints, newest first. */
+    /** Returns the finished checkpoints, newest first. */
     List<CheckpointName> list() {
         return store.files().list(prefix).stream()
                 .flatMap(file -> nameOf(file).stream())
@@ -107,10 +107,10 @@ final class Checkpoints {
     }
 
     /**
-     * Loads a checkpoint into an empty storage, durably. A failure leaves a part of it there.
+     * Loads a checkpoint into an empty storage, durably. After a failure the storage may hold a part of it.
      *
-     * @throws IbidException {@code store/corrupt} if it is damaged or was deleted, {@code store/format} if a newer
-     *     version wrote it
+     * @throws IbidException {@code store/corrupt} if the checkpoint is damaged or was deleted, {@code store/format} if
+     *     a newer version wrote it
      */
     void readInto(CheckpointName name, Storage storage) {
         BatchedWrites writes = new BatchedWrites(storage);
@@ -147,7 +147,8 @@ final class Checkpoints {
     }
 
     /**
-     * Reads the checkpoints back, keeps the two newest that are intact, and deletes the damaged and the older ones.
+     * Verifies the checkpoints by reading them, keeps the two newest that are intact, and deletes the damaged and the
+     * older ones.
      *
      * @return the offset below which no kept checkpoint needs the log; empty unless two are intact
      */
@@ -161,7 +162,7 @@ final class Checkpoints {
         if (kept.isEmpty()) {
             return OptionalLong.empty();
         }
-        // A newer one may be another server's work in progress.
+        // Newer checkpoints stay, because another server may still be writing one.
         deleteIf(name -> name.compareTo(kept.getFirst()) < 0 && !kept.contains(name));
         return kept.size() < KEPT
                 ? OptionalLong.empty()

@@ -10,14 +10,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A backup of all databases of a cluster, from the replicas of any one server. It is the file that a single server
- * would have written.
+ * Backs up all databases of a cluster from the replicas of any one server. The result is the same file that a single
+ * server would write.
  */
 public final class ClusterBackup {
     private ClusterBackup() {}
 
     /**
-     * Holds each database, the main one first. The caller closes them.
+     * Returns a backup source for each database, the main one first. The caller closes them.
      *
      * @throws IbidException {@code cluster/unavailable} if a replica does not catch up in time
      */

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One server's use of the cluster's object store, or its lack of one. Thread-safe. */
+/**
+ * One server's access to the cluster's object store, with the threads for its transfers. It also stands for the lack of
+ * an object store. Thread-safe.
+ */
 public final class ClusterObjects implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterObjects.class);
 
@@ -47,7 +50,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final ScheduledExecutorService transferThreads = threads("ibid-objects-");
     private final ScheduledExecutorService deletionThreads = threads("ibid-objects-deletion-");
 
-    /** Their work never waits for the object store. */
+    /** Threads for work on the local disk, which never waits for the object store. */
     private final ScheduledExecutorService diskThreads = threads("ibid-replica-erase-");
 
     private final ScheduledExecutorService probeThreads = threads("ibid-objects-probe-");
@@ -63,10 +66,11 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /**
+     * Connects to the object store, if there is one.
+     *
      * @param settings null if this server has no object store
-     * @param isRestart whether this server was in the cluster before, and so starts although the store fails
-     * @throws IbidException {@code store/backend} if the store is unreachable, or the cluster has a store and this is
-     *     not it
+     * @param isRestart whether this server was in the cluster before, and therefore starts even if the store fails
+     * @throws IbidException {@code store/backend} if the store is unreachable, or the cluster uses another store
      */
     public static ClusterObjects open(
             @Nullable ObjectStoreSettings settings,
@@ -91,7 +95,7 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /**
-     * The caller closes the result before this.
+     * Returns the objects of one database. The caller closes the result before it closes this instance.
      *
      * @param topic holds the database's log, and names its objects
      */
@@ -99,12 +103,12 @@ public final class ClusterObjects implements AutoCloseable {
         return new DatabaseObjects(this, database, topic);
     }
 
-    /** Where this server has the object store, without secrets; null if it has none. */
+    /** Returns the location of the object store, without secrets, or null if this server has none. */
     public @Nullable String location() {
         return store.location();
     }
 
-    /** What an operator should know about this server's object store, or its lack of one. */
+    /** Returns the warnings for an operator: the object store is failing, or this server has none. */
     public List<String> warnings() {
         String outage = store.outage();
         if (outage != null) {
@@ -136,8 +140,8 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /**
-     * Gives a new topic the attachment files of a store, and returns the write that must follow the store. See
-     * {@link SharedAttachments#inherit}.
+     * Copies the attachment files of a store to a new topic's objects. Returns a batch that must be written to the new
+     * log after the store. See {@link SharedAttachments#inherit}.
      */
     public Batch copyAttachments(Snapshot state, DatabaseOptions database, String oldTopic, String newTopic) {
         return Metadata.checkFormat(state)

@@ -88,7 +88,10 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         return databaseId;
     }
 
-    /** How often a checkpoint, with its trimming, or the download of attachments has failed in the background. */
+    /**
+     * Returns how often background work has failed: writing a checkpoint and trimming the log, or transferring
+     * attachments.
+     */
     public long failures() {
         return tasks.stream().mapToLong(PeriodicTask::failures).sum();
     }
@@ -103,7 +106,8 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         if (!cluster.store().exists()) {
             return List.of();
         }
-        // A new replica may do without a checkpoint, so it does not wait long. One that cannot asks again.
+        // The first listing has a short timeout, because a new replica may not need a checkpoint. A replica that needs
+        // one asks again.
         return (hasListed.getAndSet(true) ? checkpoints : briefly)
                 .list().stream()
                         .<StoredCheckpoint>map(name -> new Stored(checkpoints, name))
@@ -123,9 +127,9 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     }
 
     /**
-     * The local replica, leading or not, with every write that any server had acknowledged before this call.
+     * Returns the local replica, leading or not, with every write that any server had acknowledged before this call.
      *
-     * @throws IbidException {@code cluster/unavailable} if it does not get there in time
+     * @throws IbidException {@code cluster/unavailable} if the replica does not catch up in time
      */
     BackupSource backupSource() {
         files.beginBackup();
@@ -143,7 +147,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         while (started != null && System.nanoTime() - deadline < 0) {
             ConfirmedSnapshot state = started.confirmedSnapshot(BACKUP_TIMEOUT);
             try {
-                // No leader may have created the store yet, or one may be writing a large commit.
+                // Retry if no leader has created the store yet, or if the leader is in the middle of a large commit.
                 if (Metadata.checkFormat(state.snapshot())
                         && Metadata.applying(state.snapshot()) == null
                         && downloadFiles(started, state.snapshot())) {
@@ -162,9 +166,9 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     }
 
     /**
-     * Downloads the state's files that this server lacks, since the leader may erase their objects during a backup.
+     * Downloads the snapshot's files that this server lacks, since the leader may erase their objects during a backup.
      *
-     * @return false if it has erased one already. A file that is lost is left to the backup, which names it
+     * @return false if the leader has already erased one. A file that is lost is left for the backup to report
      */
     private boolean downloadFiles(Replica started, Snapshot state) {
         List<AttachmentId> absent = new ArrayList<>();

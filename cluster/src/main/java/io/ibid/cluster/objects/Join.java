@@ -26,32 +26,32 @@ import org.slf4j.LoggerFactory;
  * Brings the databases of a single server, or of a restored backup, into a cluster. They keep their store ids and keys,
  * so devices resume.
  *
- * <p>Each store is copied into a new topic, and the cluster is told of the topics only when all are complete. So no
- * replica ever sees a part of a database, and until then a failure leaves the folders those of a single server. The
- * next start resumes from each {@link JoinProgress}.
+ * <p>Each store is copied into a new topic, and the topics are published to the cluster only when all are complete. So
+ * no replica ever sees a partial database, and after a failure before that point the folders still belong to a single
+ * server. The next start resumes from each {@link JoinProgress}.
  */
 public final class Join {
     private static final Logger LOG = LoggerFactory.getLogger(Join.class);
 
     /** The cluster's list of databases. */
     public interface Cluster {
-        /** The topic of the database with this id, ignoring case; null if there is none. */
+        /** Returns the topic of the database with this id, ignoring case, or null if there is none. */
         @Nullable
         String topicOf(String databaseId);
 
-        /** Creates an empty topic with a new name, which no database has yet. */
+        /** Creates an empty topic with a new name, which no database uses yet. */
         String createTopic(String databaseId);
 
-        /** Has no effect if there is no such topic. */
+        /** Deletes the topic, if it exists. */
         void deleteTopic(String topic);
 
-        /** Notes how often the single server has dropped a database with this id. Idempotent. */
+        /** Records how often the single server has dropped a database with this id. Idempotent. */
         void inheritDrops(String databaseId, int count);
 
         /**
          * Creates the database, with its log in the topic and the keys in the folder, which the caller has locked.
          *
-         * @return false if the id is taken
+         * @return false if the id is in use
          */
         boolean publish(String databaseId, String topic, Path folder, DataCipher cipher);
     }
@@ -77,7 +77,8 @@ public final class Join {
             join(folders);
         } catch (IbidException e) {
             if (e.code() == ErrorCode.IO_ALREADY_EXISTS || e.code() == ErrorCode.VALIDATION) {
-                // Once the main database has joined, only their progress files say that the others are to follow.
+                // Once the main database has joined, the other folders keep their progress files, which are the only
+                // record that they must join too.
                 boolean hasBegun = !ReplicaFolder.isStandalone(mainFolder);
                 folders.stream()
                         .filter(folder -> !hasBegun || folder.isIdTaken())
@@ -133,7 +134,10 @@ public final class Join {
         return joining;
     }
 
-    /** Tells the cluster what the single server has dropped, and returns the databases that it lists. */
+    /**
+     * Passes the single server's counts of dropped databases to the cluster, and returns the databases that the server
+     * lists.
+     */
     private static Set<String> takeOverCatalog(DatabaseOptions main, Cluster cluster) {
         try (DatabaseDirectory directory = new DatabaseDirectory(main);
                 Snapshot snapshot = directory.durable().snapshot()) {

@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a folder has got in joining a cluster: its file {@code ibid_joining}, which lets the next start resume after
- * a crash.
+ * A folder's progress in joining a cluster. It is stored in the file {@code ibid_joining}, so that the next start can
+ * resume after a crash.
  */
 sealed interface JoinProgress {
     String FILE = "ibid_joining";
@@ -26,11 +26,11 @@ sealed interface JoinProgress {
 
     String topic();
 
-    /** The topic exists, and may hold a part of the store. The cluster has not been told of it. */
+    /** The topic exists, and may hold a part of the store. It has not been published to the cluster. */
     record Shipping(String clusterId, String topic) implements JoinProgress {}
 
     /**
-     * The topic holds the whole store, and the cluster may have been told of it.
+     * The topic holds the whole store, and may have been published to the cluster.
      *
      * @param place the store's location marker at that time; a server that opens the folder renews it before its first
      *     write

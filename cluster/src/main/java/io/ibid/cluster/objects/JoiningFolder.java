@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One database's folder on its way into a cluster. Its documents do not change. One thread. */
+/** The folder of one database that is joining a cluster. Its documents do not change. Confined to one thread. */
 final class JoiningFolder {
     private static final Logger LOG = LoggerFactory.getLogger(JoiningFolder.class);
 
@@ -33,7 +33,8 @@ final class JoiningFolder {
     private @Nullable JoinProgress progress;
 
     /**
-     * The complete log of an earlier attempt. The record that publishes it may be in flight until another one has won.
+     * The topic with the complete log of an earlier attempt. The record that publishes it may still be in flight, so it
+     * is deleted only after another record has won.
      */
     private @Nullable String superseded;
 
@@ -55,7 +56,7 @@ final class JoiningFolder {
         return options.databaseId();
     }
 
-    /** Whether an earlier start got as far as publishing the log. */
+    /** Returns whether an earlier start has published the log. */
     boolean isPublished() {
         return progress instanceof JoinProgress.Shipped shipped
                 && (shipped.topic().equals(cluster.topicOf(id())) || ReplicaFolder.marker(path) != null);
@@ -121,9 +122,9 @@ final class JoiningFolder {
     }
 
     /**
-     * Tells the cluster of the log, and turns the folder into its replica.
+     * Publishes the log to the cluster, and turns the folder into its replica.
      *
-     * @throws IbidException {@code io/already-exists} if the id was taken meanwhile
+     * @throws IbidException {@code io/already-exists} if another database has taken the id meanwhile
      */
     void publish() {
         JoinProgress.Shipped shipped = (JoinProgress.Shipped) Objects.requireNonNull(progress);
@@ -149,7 +150,7 @@ final class JoiningFolder {
         }
     }
 
-    /** Deletes what was shipped and never published. */
+    /** Deletes the topic and the objects that were copied but never published. */
     void abandon() {
         if (progress != null && !isPublished()) {
             delete(progress.topic());
@@ -172,7 +173,7 @@ final class JoiningFolder {
         return Objects.requireNonNullElse(Metadata.place(snapshot), "");
     }
 
-    /** Opens the store itself, because a folder that is marked as a replica opens only for reading. */
+    /** Opens the store directly, because a folder that is marked as a replica otherwise opens only for reading. */
     private void withStore(Consumer<Storage> task) {
         try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options);
                 Storage storage =

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides when the attachment files in a replica's folder are deleted. They are copies of what the object store has,
- * except that a backup needs files whose objects are gone, and an upload the file that it is sending. Thread-safe.
+ * Decides when the attachment files in a replica's folder are deleted. The files are only copies of objects in the
+ * object store, with two exceptions: a backup needs files whose objects are gone, and an upload needs the file that it
+ * is sending. Thread-safe.
  */
 final class LocalFiles {
     private final FolderBlobs blobs;
@@ -31,7 +32,7 @@ final class LocalFiles {
         return blobs;
     }
 
-    /** No finished file is deleted until {@link #endBackup}. */
+    /** Keeps all finished files until {@link #endBackup}. */
     synchronized void beginBackup() {
         backups++;
     }
@@ -40,7 +41,10 @@ final class LocalFiles {
         backups--;
     }
 
-    /** Runs an upload, which first finishes the file. If it fails, the file will get no row. */
+    /**
+     * Runs an upload, which first finishes the file. If the upload fails, the file will get no row, so it becomes a
+     * suspect.
+     */
     void upload(String name, Runnable upload) {
         synchronized (this) {
             uploads.merge(name, 1, Integer::sum);
@@ -73,8 +77,8 @@ final class LocalFiles {
     }
 
     /**
-     * As {@link Blobs#retain}. It keeps no partial file, because the rows that say which chunks it has may describe
-     * another server's file.
+     * Works like {@link Blobs#retain}, but keeps no partial file, because the rows that list a partial file's chunks
+     * may describe another server's file.
      */
     synchronized void retain(Predicate<String> hasRow) {
         blobs.retain(name -> hasRow.test(name) || backups > 0, name -> false);
@@ -91,7 +95,7 @@ final class LocalFiles {
         suspects.addAll(blobs.names());
     }
 
-    /** The files that {@link #settle} should decide on. */
+    /** Returns the files that {@link #settle} should check. */
     synchronized Set<String> suspects() {
         return Set.copyOf(suspects);
     }

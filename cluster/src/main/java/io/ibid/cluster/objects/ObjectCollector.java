@@ -6,8 +6,9 @@ import io.ibid.cluster.replica.ReplicaStatus;
 import java.time.Duration;
 
 /**
- * The leader's deletion of attachments from the object store: once in each term whatever earlier terms have left, and
- * then each content as soon as its row is gone. It is safe if this server was deposed meanwhile. One run at a time.
+ * Deletes unused attachments from the object store while this server leads. Once in each term it deletes what earlier
+ * terms have left, and afterwards each blob as soon as its row is gone. This is safe even if the server was deposed
+ * meanwhile. One run at a time.
  */
 final class ObjectCollector implements Runnable {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);

@@ -30,7 +30,11 @@ final class PeriodicTask implements AutoCloseable {
     private volatile boolean closed;
     private final AtomicLong failures = new AtomicLong();
 
-    /** @param description completes "Cannot ..." */
+    /**
+     * Schedules the task.
+     *
+     * @param description completes the log message "Cannot ..."
+     */
     PeriodicTask(ScheduledExecutorService executor, String description, Runnable task) {
         this.description = description;
         this.task = task;
@@ -46,7 +50,7 @@ final class PeriodicTask implements AutoCloseable {
         }
     }
 
-    /** Returns the backoff. */
+    /** Runs the task once, and returns the backoff before the next run. */
     private Duration attempt() {
         try {
             task.run();

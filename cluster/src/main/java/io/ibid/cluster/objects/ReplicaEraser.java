@@ -13,19 +13,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Makes erased contents leave this replica's folder: it deletes the files without rows, and has the store compact its
- * small contents. It never waits for the object store. One run at a time.
+ * Removes erased blobs from this replica's folder: it deletes the files that have no row, and compacts the store, which
+ * holds the small blobs. It never waits for the object store. One run at a time.
  */
 final class ReplicaEraser implements Runnable {
     private final Replica replica;
     private final LocalFiles files;
 
     /**
-     * Holds the {@link Grace#lastErasureMs} that the store has compacted for. It is replaced together with the store.
+     * A file with the {@link Grace#lastErasureMs} up to which the store has been compacted. It is replaced together
+     * with the store.
      */
     private final Path record;
 
-    /** What the files were last searched for. Each process searches once, in case the last one was interrupted. */
+    /**
+     * The erasure time for which the files were last searched. Each process searches at least once, in case the
+     * previous process was interrupted.
+     */
     private long seenErasureMs = -1;
 
     private boolean wasLeading;
@@ -51,7 +55,7 @@ final class ReplicaEraser implements Runnable {
         }
         boolean isLeading = state == ReplicaStatus.State.LEADING;
         if (erasureMs != seenErasureMs && erasureMs != 0) {
-            // A leader deletes its files itself, and has some whose rows are not written yet.
+            // A leader deletes its own files, and may have files whose rows are not written yet.
             if (!isLeading) {
                 files.suspectAll();
             }
@@ -64,7 +68,7 @@ final class ReplicaEraser implements Runnable {
         files.suspects().forEach(name -> files.settle(name, this::hasRow));
     }
 
-    /** Without a store, nothing is known, so the file stays. */
+    /** Returns whether the file has a row. Returns true while there is no store to ask, so that the file stays. */
     private boolean hasRow(String name) {
         AttachmentId id = AttachmentId.parse(name);
         try (ConfirmedSnapshot now = replica.localSnapshot()) {

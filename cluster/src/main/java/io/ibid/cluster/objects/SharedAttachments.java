@@ -26,17 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The attachment contents of one database in the object store. Thread-safe.
+ * The blobs of one database in the object store. Thread-safe.
  *
- * <p>Each upload is a file of its own, {@code ID/TERM-NUMBER}, and a leader uploads a content before it writes the
- * content's row. So if a confirmed state of term T has no row for a content, no later row can depend on an upload of an
- * earlier term. Only such uploads are deleted, and those that the leader of T has itself released. However long a
- * deposed leader was paused, it cannot delete what a successor needs.
+ * <p>Each upload is a file of its own, {@code ID/TERM-NUMBER}, and a leader uploads a blob before it writes the blob's
+ * row. So if a confirmed state of term T has no row for a blob, no later row can depend on an upload of an earlier
+ * term. Only such uploads are deleted, and the uploads that the leader of T has itself released. However long a deposed
+ * leader was paused, it cannot delete an upload that a successor needs.
  */
 final class SharedAttachments {
     private static final Logger LOG = LoggerFactory.getLogger(SharedAttachments.class);
 
-    /** Earlier than the term of every leader. */
+    /** The term of uploads by an import or a recovery. It is earlier than the term of every leader. */
     static final long IMPORT_TERM = 0;
 
     private static final Pattern UPLOAD_NAME =
@@ -47,12 +47,12 @@ final class SharedAttachments {
     private final String prefix;
     private final AtomicLong uploads = new AtomicLong();
 
-    /** For each content that a leader here has deleted, how many uploads had begun by then. */
+    /** For each blob that this server has deleted as the leader, how many uploads had begun by then. */
     private final Map<Release, Long> released = new ConcurrentHashMap<>();
 
     private record Release(String content, long term) {}
 
-    /** The contents that had been released at one moment. */
+    /** The blobs that had been released at one moment. */
     record Releases(Map<Release, Long> lastUploads) {}
 
     SharedAttachments(SharedStore store, String topic) {
@@ -65,7 +65,8 @@ final class SharedAttachments {
     }
 
     /**
-     * To be called before a content is received, so that no client sends one in vain.
+     * Checks that the object store can accept a blob. Call it before receiving one, so that no client sends a blob in
+     * vain.
      *
      * @throws IbidException {@code validation/invalid} if this server has no object store, {@code cluster/unavailable}
      *     during its outage
@@ -83,7 +84,7 @@ final class SharedAttachments {
     /**
      * Copies a finished local file into the object store.
      *
-     * @throws IbidException {@code store/corrupt} if the file is missing, or is not the content that its name says
+     * @throws IbidException {@code store/corrupt} if the file is missing, or its hash does not match its name
      */
     void upload(Blobs local, String content, long term) {
         requireStore();
@@ -105,9 +106,9 @@ final class SharedAttachments {
     }
 
     /**
-     * Copies a content from the object store into a local file.
+     * Copies a blob from the object store into a local file.
      *
-     * @return false if the object store has no finished upload of it
+     * @return false if the object store has no finished upload of the blob
      * @throws IbidException {@code store/corrupt} if every upload is damaged
      */
     boolean download(Blobs local, String content) {
@@ -131,10 +132,11 @@ final class SharedAttachments {
     }
 
     /**
-     * Gives this topic the files of a store, from the local ones or else from the objects of the store's old topic.
+     * Uploads the files of a store for this topic, from the local files or else from the objects of the store's old
+     * topic.
      *
-     * @return the write that makes the store forget the contents of which neither has an intact copy. Their rows would
-     *     make the server acknowledge uploads and offers of them without storing anything
+     * @return a batch that removes the rows of blobs that have no intact copy in either place. With those rows, the
+     *     server would acknowledge uploads and offers of the blobs without storing anything
      */
     Batch inherit(Snapshot state, Blobs local, SharedAttachments old) {
         Batch lost = new Batch();
@@ -179,7 +181,7 @@ final class SharedAttachments {
         }
     }
 
-    /** The leader of a term has removed a content's row, although the log may yet refuse that. */
+    /** Records that the leader of a term has removed a blob's row. The log may still reject that write. */
     void release(String content, long term) {
         if (store.isConfigured() && !RELEASED_ATTACHMENTS.isReachedBy(released.size())) {
             released.put(new Release(content, term), uploads.get());
@@ -201,7 +203,7 @@ final class SharedAttachments {
         releases.lastUploads().forEach(released::remove);
     }
 
-    /** As {@link #collectGarbage}, but it looks only at the released contents. */
+    /** Works like {@link #collectGarbage}, but checks only the released blobs. */
     void collectReleased(Snapshot confirmed, long term, Releases releases) {
         SealedFiles files = store.files();
         releases.lastUploads().forEach((release, lastUpload) -> {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * this server lacks is downloaded when it is read. Nothing here deletes from the object store.
  */
 final class SharedBlobs implements Blobs {
-    /** Each download holds a part in memory, and any number of HTTP requests may ask for one. */
+    /**
+     * The limit of concurrent downloads. Each download holds a part in memory, and any number of HTTP requests may
+     * start one.
+     */
     private static final int DOWNLOADS = 8;
 
     private final SharedAttachments shared;

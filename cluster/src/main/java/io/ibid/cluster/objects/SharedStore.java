@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's access to the cluster's object store, if it has any. Thread-safe.
+ * This server's access to the cluster's object store, if it has one. Thread-safe.
  *
  * <p>The first server with a store writes an empty marker object with a random name, and the cluster agrees on that
- * name. A store without the marker is another one, such as a local folder with the same path, or a mount point with
+ * name. A store without the marker is the wrong store, such as a local folder with the same path, or a mount point with
  * nothing mounted.
  */
 final class SharedStore {
@@ -30,7 +30,11 @@ final class SharedStore {
     private final long retryMs;
     private final BooleanSupplier isCancelled;
 
-    /** @param location where the first server had the store */
+    /**
+     * The object that identifies the cluster's store.
+     *
+     * @param location the store's location on the first server
+     */
     private record Marker(String key, String location) {
         static Marker parse(String text) {
             String[] parts = text.split(" ", 2);
@@ -56,11 +60,11 @@ final class SharedStore {
     }
 
     /**
-     * Makes the store the cluster's, unless the cluster has one.
+     * Verifies that the store is the cluster's. If the cluster has no store yet, this one becomes its store.
      *
-     * @param store closed with the result, or at a failure
-     * @param isRestart whether this server was in the cluster before. It then starts although the cluster's store
-     *     fails, while a new one more likely has a wrong address or key
+     * @param store closed with the result, or after a failure
+     * @param isRestart whether this server was in the cluster before. Such a server starts even if the store fails,
+     *     whereas a new server more likely has a wrong address or key
      * @throws IbidException {@code store/backend} if the store fails, or the cluster has another one
      */
     static SharedStore connect(@Nullable ObjectStore store, ClusterKey key, Agreement agreement, boolean isRestart) {
@@ -112,22 +116,25 @@ final class SharedStore {
         }
     }
 
-    /** A start takes {@code cluster/unavailable} for an outage of Kafka. */
+    /**
+     * Changes the error code, because a starting server would mistake {@code cluster/unavailable} for an outage of
+     * Kafka.
+     */
     private static IbidException startFailure(IbidException cause) {
         return new IbidException(ErrorCode.STORE_BACKEND, String.valueOf(cause.getMessage()), cause);
     }
 
-    /** The same store, for a caller that should not wait long. */
+    /** Returns the same store with a short timeout. */
     SharedStore brief() {
         return new SharedStore(store, key, agreement, GuardedStore.BRIEF_MS, isCancelled);
     }
 
-    /** The same store, whose calls fail with {@code store/closed} once the condition holds. */
+    /** Returns the same store, whose calls fail with {@code store/closed} once the condition holds. */
     SharedStore until(BooleanSupplier condition) {
         return new SharedStore(store, key, agreement, retryMs, condition);
     }
 
-    /** Whether this server was given a store. */
+    /** Returns whether this server was given a store. */
     boolean isConfigured() {
         return store != null;
     }
@@ -137,7 +144,7 @@ final class SharedStore {
         return store == null ? null : store.location();
     }
 
-    /** Whether any server of the cluster was given one. */
+    /** Returns whether any server of the cluster was given a store. */
     boolean exists() {
         return store != null || agreement.get(AGREED_NAME) != null;
     }
@@ -162,16 +169,16 @@ final class SharedStore {
         }
     }
 
-    /** The prefix of all objects of a database. */
+    /** Returns the prefix of all objects of a database. */
     String prefix(String topic) {
         return key.clusterId() + "/" + topic + "/";
     }
 
     /**
-     * The store, for one task. Each call looks for the marker.
+     * Returns the store's files, for one task. Each call of this method checks the marker.
      *
      * @throws IbidException {@code store/backend} if this server has no store or the wrong one,
-     *     {@code cluster/unavailable} if it cannot reach it
+     *     {@code cluster/unavailable} if the store is unreachable
      */
     SealedFiles files() {
         Marker marker = marker();

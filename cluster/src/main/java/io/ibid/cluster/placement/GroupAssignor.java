@@ -45,7 +45,7 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         return ByteBuffer.wrap(key().seal(REPORT, membership().report().encode()));
     }
 
-    /** Runs on one server of the group. A consumer without the cluster key is no member. */
+    /** Runs on one server of the group. A consumer without the cluster key is ignored. */
     @Override
     public GroupAssignment assign(Cluster metadata, GroupSubscription group) {
         Map<String, Assignment> assignments = new HashMap<>();

@@ -23,15 +23,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This server's membership in the cluster's consumer group. Kafka starts a rebalance when a server joins, leaves or
- * misses its heartbeats; this class starts one when the local replicas no longer are what the last rebalance assumed.
+ * misses its heartbeats. This class starts one when the local replicas have changed since the last rebalance.
  *
- * <p>Losing touch with the group changes nothing locally: a leader keeps leading until a share or another server's
- * claim says otherwise.
+ * <p>Losing contact with the group changes nothing locally: a leader keeps leading until a new {@link Share} or another
+ * server's claim deposes it.
  */
 public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-    /** The least that brokers accept by default. It is most of the time that a failover takes. */
+    /** The minimum that brokers accept by default. It makes up most of the time that a failover takes. */
     private static final int SESSION_TIMEOUT_MS = 6_000;
     /** A server learns of a rebalance with its next heartbeat. */
     private static final int HEARTBEAT_MS = 250;
@@ -42,7 +42,7 @@ public final class Membership implements AutoCloseable {
 
     /** The local replicas. Both calls come from the membership's thread, and must not block. */
     public interface Replicas {
-        /** By topic, without the databases that this server cannot lead. */
+        /** Returns the standings by topic, without the databases that this server cannot lead. */
         Map<String, Standing> standings();
 
         /** Starts to lead these databases, and to resign from all others. */
@@ -60,11 +60,15 @@ public final class Membership implements AutoCloseable {
     private volatile Share share = new Share(List.of(), Map.of(), 0);
     private volatile @Nullable String failure;
 
-    // Confined to the thread.
+    // The roles that the last rebalance assumed, by topic. Confined to the membership's thread.
     private final Map<String, Standing.Role> assumed = new HashMap<>();
     private boolean isRebalancing = true;
 
-    /** @param topic an existing topic, because a consumer must subscribe to one; the group has its name */
+    /**
+     * Joins the group.
+     *
+     * @param topic an existing topic, because a consumer must subscribe to one. The group has the same name
+     */
     public Membership(KafkaSettings kafka, ClusterKey key, String topic, ServerInfo self, Replicas replicas) {
         this.key = key;
         this.self = self;
@@ -77,25 +81,25 @@ public final class Membership implements AutoCloseable {
         config.put(GroupAssignor.MEMBERSHIP, this);
         config.putIfAbsent("session.timeout.ms", SESSION_TIMEOUT_MS);
         config.putIfAbsent("heartbeat.interval.ms", HEARTBEAT_MS);
-        // It also bounds the wait for a reply from a paused coordinator.
+        // This interval also bounds the wait for a response from a paused coordinator.
         config.putIfAbsent("max.poll.interval.ms", config.get("session.timeout.ms"));
         this.consumer = KafkaErrors.create(() -> new KafkaConsumer<>(config));
         this.thread = Thread.ofPlatform().name("ibid-placement").daemon().start(this::run);
     }
 
-    /** The servers at the last rebalance; empty before the first. */
+    /** Returns the servers at the last rebalance. The list is empty before the first rebalance. */
     public List<ServerInfo> servers() {
         return share.servers();
     }
 
-    /** The address of the server that the last rebalance chose to lead a database. */
+    /** Returns the address of the server that the last rebalance chose to lead a database, or null. */
     public @Nullable String chosenLeader(String topic) {
         Share last = share;
         Integer index = last.leaders().get(topic);
         return index == null ? null : last.servers().get(index).address();
     }
 
-    /** Why Kafka refuses this server's membership, if it does. */
+    /** Returns why Kafka rejects this server's membership, or null. */
     public @Nullable String failure() {
         return failure;
     }
@@ -121,7 +125,7 @@ public final class Membership implements AutoCloseable {
                 consumer.enforceRebalance("the replicas of a server changed");
             }
         } catch (WakeupException closed) {
-            // The loop ends.
+            // The membership is closing, so the caller's loop ends.
         } catch (RuntimeException e) {
             String reason = "cannot join the consumer group " + group + ": " + KafkaErrors.reason(e);
             if (!reason.equals(failure) && !servers().isEmpty()) {
@@ -132,7 +136,10 @@ public final class Membership implements AutoCloseable {
         }
     }
 
-    /** A follower that falls behind is no reason to rebalance: under load that may happen all the time. */
+    /**
+     * Returns whether the replicas have changed enough for a rebalance. A follower that falls behind does not count,
+     * because under load that may happen all the time.
+     */
     private boolean differsFromAssumed(Map<String, Standing> standings) {
         return !standings.keySet().equals(assumed.keySet())
                 || standings.entrySet().stream().anyMatch(entry -> {

@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 /**
  * Spreads databases evenly over servers, and moves as few as possible. A pure function of the servers' reports.
  *
- * <p>A database stays with its leader unless a warm follower leads two fewer. It then moves in two rebalances, so that
- * no request fails: the first assigns it to nobody, the leader resigns, and the second finds it without a leader.
+ * <p>A database stays with its leader unless a warm follower leads at least two databases fewer. It then moves in two
+ * rebalances, so that no request fails: the first assigns it to no server, the leader resigns, and the second finds it
+ * without a leader.
  */
 final class Placement {
     /** A server with the databases that it will lead once all moves have ended. */
@@ -37,7 +38,7 @@ final class Placement {
                 .toList();
     }
 
-    /** The index of the report of the server that should lead each database now, by topic. */
+    /** Returns, by topic, the server that should lead each database now, as an index into the reports. */
     static Map<String, Integer> assign(List<Report> reports) {
         SortedSet<String> topics = new TreeSet<>();
         reports.forEach(report -> topics.addAll(report.standings().keySet()));
@@ -116,7 +117,7 @@ final class Placement {
         return leaders;
     }
 
-    /** Nobody has led the database, so there is nothing to catch up on. */
+    /** Returns whether no server has led the database yet, so that there is nothing to catch up on. */
     private boolean isNew(String topic) {
         return plans.stream()
                 .map(plan -> plan.report().standings().get(topic))

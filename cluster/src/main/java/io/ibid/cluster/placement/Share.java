@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * @param recipient the index of the server that receives this share
  */
 public record Share(List<ServerInfo> servers, Map<String, Integer> leaders, int recipient) {
-    /** The topics of the databases that the recipient should lead. */
+    /** Returns the topics of the databases that the recipient should lead. */
     public Set<String> topics() {
         return leaders.entrySet().stream()
                 .filter(leader -> leader.getValue() == recipient)

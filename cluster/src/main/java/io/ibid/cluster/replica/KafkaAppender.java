@@ -17,14 +17,14 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Kafka producer of a log, with the records that it has yet to deliver. Thread-safe. Appending never blocks: the
- * producer does while it lacks metadata or memory, so a thread of this class feeds it.
+ * One Kafka producer of a log, with the records that it has yet to deliver. Thread-safe. Appending never blocks. The
+ * producer itself blocks while it lacks metadata or memory, so a thread of this class feeds it.
  *
- * <p>Records do not expire, because a slow log is no reason to tear a gap into it. The first failure closes the
- * appender: the producer may be in a fatal state, and the later records lie behind a gap.
+ * <p>Records have no delivery timeout, because an expired record would leave a gap in a log that is merely slow. The
+ * first failure closes the appender: the producer may be in a fatal state, and the later records would follow a gap.
  */
 final class KafkaAppender {
-    /** A record that finds the queue full is lost, and the protocol sends it again. */
+    /** When the queue is full, a new record is dropped, and the protocol sends it again. */
     private static final int QUEUED_RECORDS_MAX = 4096;
 
     private final KafkaSettings settings;
@@ -40,7 +40,11 @@ final class KafkaAppender {
 
     private @Nullable String failure;
 
-    /** @param failure that of the previous appender, which is reported until a record arrives */
+    /**
+     * Creates an appender, whose producer starts with the first record.
+     *
+     * @param failure the previous appender's failure, which is reported until Kafka acknowledges a record
+     */
     KafkaAppender(KafkaSettings settings, ClusterKey key, TopicPartition partition, @Nullable String failure) {
         this.settings = settings;
         this.key = key;
@@ -66,8 +70,8 @@ final class KafkaAppender {
     }
 
     /**
-     * Waits for the records that were appended, and returns the offset of the last one; -1 if one fails or the time
-     * runs out.
+     * Waits for the records that were appended, and returns the offset of the last one, or -1 after a failure or the
+     * timeout.
      */
     synchronized long awaitLastOffset(Duration timeout) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
@@ -81,12 +85,12 @@ final class KafkaAppender {
         return isClosed;
     }
 
-    /** Why a record was rejected; null once a later one has arrived. */
+    /** Returns why a record was rejected, or null once Kafka has acknowledged a later record. */
     synchronized @Nullable String failure() {
         return failure;
     }
 
-    /** What the producer waits for, as the predicate of a sentence. */
+    /** Describes what the producer waits for. The result completes the sentence "The producer ...". */
     synchronized String describe() {
         if (isClosed) {
             return "has failed (" + failure + ")";

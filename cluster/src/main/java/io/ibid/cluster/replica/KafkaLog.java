@@ -31,7 +31,7 @@ import org.slf4j.event.Level;
  * name.
  *
  * <p>Kafka's clients can keep waiting for a broker long after it was replaced, without reporting an error. So the
- * protocol decides when to give up on them, and {@link #reconnect} replaces both.
+ * protocol decides when to give up on them, and {@link #reconnect} replaces both the producer and the consumer.
  */
 public final class KafkaLog implements ReplicationLog {
     private static final Logger LOG = Logs.of(KafkaLog.class);
@@ -55,16 +55,19 @@ public final class KafkaLog implements ReplicationLog {
     private boolean wasTopicChecked;
     private volatile long knownEnd;
     /**
-     * Where a new consumer continues: at the last record that was read, or where the reader has sought; -1 before that.
+     * The offset at which a new consumer resumes: that of the last record read, or of the last seek. It is -1 before
+     * either.
      */
     private volatile long resumeOffset = -1;
 
-    /** For a topic that was just created. */
+    /** Creates a log without a check of the topic, for a topic that was just created. */
     public KafkaLog(KafkaSettings settings, ClusterKey key, String topic) {
         this(settings, key, topic, () -> {});
     }
 
     /**
+     * Creates a log.
+     *
      * @param checkTopic runs before each new consumer, and throws {@link DivergenceException} if the topic was deleted
      */
     public KafkaLog(KafkaSettings settings, ClusterKey key, String topic, Runnable checkTopic) {
@@ -240,7 +243,8 @@ public final class KafkaLog implements ReplicationLog {
     }
 
     /**
-     * Only the first check must succeed, so that a failing admin client does not keep a running replica from its log.
+     * Checks the topic. An outage fails only the first check, so that a failing admin client does not cut a running
+     * replica off from its log.
      */
     private void checkTopic() {
         try {

@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread that reads the log into a replica's store, on a follower and on the leader alike. It outlasts outages of
- * the log and of the object store, and loads a checkpoint when the log no longer reaches back to the store.
+ * The thread that reads the log into a replica's store, on followers and on the leader alike. It survives outages of
+ * the log and of the object store, and loads a checkpoint when the log has been trimmed past the store's position.
  */
 final class LogFollower {
     private static final Logger LOG = Logs.of(LogFollower.class);
 
     private static final Duration POLL = Duration.ofMillis(Monitor.TICK_MS);
-    /** A follower that has caught up rests between reads, so that each fetch brings many records. */
+    /** A follower that has caught up pauses between reads, so that each fetch brings many records. */
     private static final long FOLLOWER_REST_MS = 10;
 
     private static final long RETRY_MS = 500;
-    /** The log has every write, so the local fsync only limits what a replica lacks after a power cut. */
+    /** The log has every write, so the local fsync only limits how much a replica must read again after a power cut. */
     private static final long FSYNC_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final String databaseId;
@@ -44,9 +44,9 @@ final class LogFollower {
     private volatile boolean isStopped;
     private volatile @Nullable String problem;
     private volatile @Nullable Throwable failure;
-    /** The store has everything before this offset that can be applied. */
+    /** The store has applied every applicable record before this offset. */
     private volatile long appliedOffset;
-    /** The end of the log when following began; unknown until then. */
+    /** The end of the log when following began, or {@code Long.MAX_VALUE} until then. */
     private volatile long initialEnd = Long.MAX_VALUE;
 
     private boolean needsFsync;
@@ -76,13 +76,13 @@ final class LogFollower {
         thread.start();
     }
 
-    /** Why the log cannot be read at present. */
+    /** Returns why the log cannot be read at present, or null. */
     @Nullable
     String problem() {
         return problem;
     }
 
-    /** Why following has ended for good. */
+    /** Returns why following has stopped permanently, or null. */
     @Nullable
     Throwable failure() {
         return failure;
@@ -100,7 +100,7 @@ final class LogFollower {
         return appliedOffset >= initialEnd;
     }
 
-    /** Asks the log for its end. Cancel the future to stop asking. */
+    /** Requests the log's end offset. Cancel the future to withdraw the request. */
     CompletableFuture<Long> requestEnd() {
         CompletableFuture<Long> end = new CompletableFuture<>();
         endRequests.removeIf(CompletableFuture::isDone);
@@ -127,7 +127,10 @@ final class LogFollower {
         }
     }
 
-    /** The note outlasts the evidence, which trimming deletes. */
+    /**
+     * Records the divergence in the folder, and stops. The record outlasts the evidence in the log, which trimming
+     * deletes.
+     */
     private void diverge(DivergenceException cause) {
         try {
             appliedOffset = store.position().offset();
@@ -139,7 +142,7 @@ final class LogFollower {
         }
     }
 
-    /** Stops for good. Any thread. */
+    /** Stops following permanently. Any thread may call it. */
     void fail(Throwable cause) {
         if (!isStopped) {
             failure = cause;
@@ -202,7 +205,7 @@ final class LogFollower {
         ReplicationLog.Bounds bounds = log.bounds();
         monitor.run(() -> protocol.logReaches(0));
         long offset = store.position().offset();
-        // At the very start of the log, a store is empty or cannot read its last record again.
+        // A store at the very start of the log is either empty, or cannot read its last record again.
         if (offset < bounds.start() || (offset == bounds.start() && bounds.end() > offset)) {
             loadCheckpoint(Math.max(bounds.start(), offset + 1), offset == bounds.start());
             bounds = log.bounds();
@@ -222,7 +225,11 @@ final class LogFollower {
         report(null);
     }
 
-    /** @param isOptional whether the log alone would do, only slower */
+    /**
+     * Loads the newest intact checkpoint at or after an offset, if there is one.
+     *
+     * @param isOptional whether the log alone would suffice, and only be slower
+     */
     private void loadCheckpoint(long offsetMin, boolean isOptional) {
         try {
             for (ReplicaObjects.StoredCheckpoint checkpoint : objects.checkpoints()) {
@@ -277,8 +284,8 @@ final class LogFollower {
     }
 
     /**
-     * Wakes the writers before the store is written: a confirmed batch is durable, and stays visible in the overlay
-     * meanwhile.
+     * Applies records. The writers are woken before the store is written, because a confirmed batch is already durable,
+     * and stays visible in the overlay meanwhile.
      */
     private void apply(List<ReplicationLog.Entry> entries) {
         long knownEnd = log.knownEnd();
@@ -344,7 +351,7 @@ final class LogFollower {
         }
     }
 
-    /** Returns once the thread has ended. */
+    /** Stops following, and waits until the thread has ended. */
     void stop() {
         isStopped = true;
         log.wake();

@@ -21,25 +21,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a new log, which no replica follows yet, with the entries of an existing store. It is a leader without an
- * address, which discards what it reads back. One thread.
+ * Fills a new log, which no replica follows yet, with the entries of an existing store. It acts as a leader without an
+ * address, and discards the records that it reads back. Confined to one thread.
  */
 public final class LogImport implements AutoCloseable {
     private final ReplicationLog log;
     private final SystemClock clock = new SystemClock();
     private final Replication protocol;
-    /** The one write that this import adds to those of the source. */
+    /** The mark of this import's term, which is the only write that the import adds to those of the source. */
     private Batch.@Nullable Operation lastMark;
 
-    /** @param log empty; closed with this import */
+    /**
+     * Creates an import.
+     *
+     * @param log an empty log, which is closed with this import
+     */
     public LogImport(ReplicationLog log) {
         this.log = log;
         this.protocol = new Replication("", log, clock, new SecureRandomness());
     }
 
     /**
-     * Ships a batch, and blocks while too many are unconfirmed. Leaves out the position and the place mark of the
-     * source.
+     * Appends a batch, and blocks while too many are unconfirmed. Omits the source's log position and location marker.
      *
      * @throws IbidException {@code cluster/unavailable} if the log stops responding; the import must begin again in a
      *     new log
@@ -55,7 +58,7 @@ public final class LogImport implements AutoCloseable {
         term.write(data);
     }
 
-    /** Ships a whole store, as {@link #write(Batch)} does. */
+    /** Appends a whole store, as {@link #write(Batch)} does. */
     public void write(Snapshot store) {
         Batch[] batch = {new Batch()};
         Checkpoint.forEachRawEntry(store, (key, value) -> {
@@ -69,7 +72,7 @@ public final class LogImport implements AutoCloseable {
     }
 
     /**
-     * Waits until the log has everything.
+     * Waits until the log has confirmed all batches.
      *
      * @return the batch that turns the source store into a replica at the end of the log
      */

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Builds the state of a log in a temporary store, from a checkpoint that belongs to the log's present history. One
- * thread.
+ * Builds the state of a log in a temporary store, from a checkpoint that belongs to the log's present history. Confined
+ * to one thread.
  */
 public final class LogReplay {
     private static final Logger LOG = Logs.of(LogReplay.class);
@@ -45,8 +45,8 @@ public final class LogReplay {
     /**
      * Passes the state at the end of the log to a task.
      *
-     * @param options of a replica that has diverged, and so does not use its staging folder
-     * @throws DivergenceException if the topic is gone, or no checkpoint fits what is left of the log
+     * @param options the options of a replica that has diverged, and therefore does not use its staging folder
+     * @throws DivergenceException if the topic is gone, or no checkpoint fits the rest of the log
      */
     public static void run(
             DatabaseOptions options, ReplicationLog log, ReplicaObjects objects, Consumer<Snapshot> task) {

@@ -28,7 +28,7 @@ final class Monitor {
         this.protocol = protocol;
     }
 
-    /** Only to be used under the lock. */
+    /** Returns the protocol, which must be used only under the lock. */
     Replication protocol() {
         return protocol;
     }
@@ -51,7 +51,7 @@ final class Monitor {
         }
     }
 
-    /** Runs an action that waiting threads may be waiting for. */
+    /** Runs an action under the lock, and then wakes the waiting threads. */
     void update(Runnable action) {
         lock.lock();
         try {
@@ -63,7 +63,7 @@ final class Monitor {
     }
 
     /**
-     * Waits until a condition holds or throws. An interrupt is kept for later: it would leave the outcome of a write
+     * Waits until a condition holds or throws. An interrupt is deferred, because it would leave the outcome of a write
      * unknown.
      */
     void awaitUninterruptibly(BooleanSupplier condition) {

@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  * store up to date in every role, and its {@link Tenure} opens the database on that store for each term. Thread-safe.
  */
 public final class Replica implements AutoCloseable {
-    /** How long a closing leader waits for the log to show its resignation. Its successor does not need it. */
+    /**
+     * How long a closing leader waits for its resignation to appear in the log. Its successor does not need that
+     * record.
+     */
     private static final Duration RESIGNATION_WAIT = Duration.ofSeconds(1);
 
     /**
-     * Called in order on one thread of the replica. A call may block and use the database, but must not close the
-     * replica.
+     * Receives the replica's events, in order and on one thread. A call may block and use the database, but must not
+     * close the replica.
      */
     public interface Listener {
         /**
@@ -103,12 +106,12 @@ public final class Replica implements AutoCloseable {
         });
     }
 
-    /** True from {@link #lead} until the replica resigns, fails or is deposed by another server. */
+    /** Returns true from {@link #lead} until the replica resigns, fails or is deposed by another server. */
     public boolean isCandidate() {
         return follower.failure() == null && monitor.get(protocol::isCandidate);
     }
 
-    /** Whether the log has been silent for so long that another server would lead better. */
+    /** Returns whether the log has been unresponsive for so long that another server should lead. */
     public boolean isCutOff() {
         return monitor.get(protocol::isCutOff);
     }
@@ -121,7 +124,7 @@ public final class Replica implements AutoCloseable {
         return tenure.resign();
     }
 
-    /** Does not block. */
+    /** Returns the current status without blocking. */
     public ReplicaStatus status() {
         return monitor.get(() -> {
             LogPosition position = protocol.position();
@@ -168,7 +171,7 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * The store with every write that any server had acknowledged before this call.
+     * Returns a snapshot with every write that any server had acknowledged before this call.
      *
      * @throws IbidException {@code cluster/unavailable} if the replica has not caught up in time
      */
@@ -191,7 +194,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** The store as it is, however far behind; null while the replica has none. */
+    /** Returns a snapshot of the store, however far it lags, or null while the replica has no store. */
     public @Nullable ConfirmedSnapshot localSnapshot() {
         Snapshot snapshot = store.snapshot();
         if (snapshot == null) {
@@ -209,12 +212,14 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Makes the small contents of erased attachments leave the store's files. Does not block. */
+    /**
+     * Starts to remove erased blobs that are small enough to be stored inline from the store's files. Does not block.
+     */
     public void eraseRemovedContents() {
         store.eraseRemovedContents();
     }
 
-    /** Reads the whole of a {@link #confirmedSnapshot}. */
+    /** Hashes a {@link #confirmedSnapshot}, which means reading all of it. */
     public StoreHash hash(Duration timeout) {
         try (ConfirmedSnapshot confirmed = confirmedSnapshot(timeout)) {
             return StoreHash.of(confirmed.snapshot());

@@ -5,13 +5,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 import java.util.List;
 
-/**
- * What the replicas of one database share outside the log: checkpoints and the contents of attachments. Calls may
- * block.
- */
+/** The objects that the replicas of one database share outside the log: checkpoints and blobs. Calls may block. */
 public interface ReplicaObjects {
 
-    /** No checkpoints, and contents in the replica's own folder. */
+    /** Has no checkpoints, and keeps blobs in the replica's own folder. */
     ReplicaObjects NONE = new ReplicaObjects() {
         @Override
         public Blobs blobs(long term, Blobs local) {
@@ -26,25 +23,27 @@ public interface ReplicaObjects {
 
     /** A copy of every key of a {@link ConfirmedSnapshot}. */
     interface StoredCheckpoint {
-        /** The snapshot's {@link ConfirmedSnapshot#offset}. */
+        /** Returns the snapshot's {@link ConfirmedSnapshot#offset}. */
         long offset();
 
         /**
-         * @throws IbidException {@code store/corrupt} if it is damaged, and the next one is to be tried; any other code
-         *     to retry later
+         * Loads the checkpoint into an empty storage.
+         *
+         * @throws IbidException {@code store/corrupt} if the checkpoint is damaged, so that the caller should try the
+         *     next one; any other code if it should retry later
          */
         void readInto(Storage empty);
     }
 
     /**
-     * What the leader of a term opens its database with.
+     * Returns the blobs with which the leader of a term opens its database.
      *
      * @param local the files in the folder's {@code ditto_attachments}
      */
     Blobs blobs(long term, Blobs local);
 
     /**
-     * The newest first.
+     * Returns the checkpoints, newest first.
      *
      * @throws IbidException if they cannot be listed; the replica retries
      */

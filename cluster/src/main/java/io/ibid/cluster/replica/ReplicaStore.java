@@ -33,10 +33,12 @@ final class ReplicaStore implements AutoCloseable {
     private final DatabaseDirectory.Lock lock;
     private final StoreEngine engine;
     private final DataCipher cipher;
-    /** Null while it is being replaced, and when closed. */
+    /** The store, or null while it is being replaced and after closing. */
     private @Nullable Storage storage;
 
     /**
+     * Locks the folder and opens its store.
+     *
      * @throws IbidException if the folder is locked or damaged, or its store has writes that did not come from a log
      */
     ReplicaStore(DatabaseOptions options) {
@@ -96,14 +98,14 @@ final class ReplicaStore implements AutoCloseable {
         }
     }
 
-    /** A snapshot that is closed by force if the store closes first; null without a store. */
+    /** Returns a snapshot, or null if there is no store. The snapshot is closed by force if the store closes first. */
     synchronized @Nullable Snapshot snapshot() {
         return storage == null ? null : storage.snapshot();
     }
 
     /**
-     * Replaces the store by a checkpoint. The old one stays until the new one is complete, and a crash leaves one of
-     * them or none. No database may be open on it.
+     * Replaces the store with a checkpoint. The old store stays until the new one is complete, and a crash leaves the
+     * old store, the new store or none. No database may be open on the store.
      *
      * @throws IbidException as {@link ReplicaObjects.StoredCheckpoint#readInto}
      * @throws DivergenceException if the store has writes that the checkpoint lacks

@@ -8,12 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's access to the log of one database. The methods of {@link LogClient}, {@link #appendFailure} and
- * {@link #wake} are thread-safe; the others belong to one reading thread. Those throw {@link IbidException} with
+ * {@link #wake} are thread-safe. The other methods belong to one reading thread, and throw {@link IbidException} with
  * {@code cluster/unavailable} when a later attempt may succeed.
  */
 public interface ReplicationLog extends LogClient, AutoCloseable {
 
-    /** @param bytes null if the record was not written by a holder of the cluster key */
+    /**
+     * One record of the log.
+     *
+     * @param bytes null if the record was not written by a holder of the cluster key
+     */
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(long offset, byte @Nullable [] bytes) {}
 
@@ -31,7 +35,7 @@ public interface ReplicationLog extends LogClient, AutoCloseable {
 
     String name();
 
-    /** Why appended records do not reach the log; null if they have. */
+    /** Returns why appended records do not reach the log, or null if they do. */
     @Nullable
     String appendFailure();
 
@@ -44,15 +48,16 @@ public interface ReplicationLog extends LogClient, AutoCloseable {
      */
     long confirmEnd();
 
-    /** The end of the log as the latest read has seen it, without blocking; 0 if it is unknown. */
+    /** Returns the end of the log as of the latest read, or 0 if it is unknown. Does not block. */
     long knownEnd();
 
     void seek(long offset);
 
     /**
-     * The next records, or none after the timeout. After a reconnect, they begin with the last one that was read.
+     * Returns the next records, or none after the timeout. After a reconnect, they begin with the last record that was
+     * read.
      *
-     * @throws OutOfRangeException see there
+     * @throws OutOfRangeException if the log does not hold the next offset
      */
     List<Entry> poll(Duration timeout);
 

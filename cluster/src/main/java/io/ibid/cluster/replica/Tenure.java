@@ -33,14 +33,21 @@ final class Tenure {
     private final Thread thread;
     private final Semaphore wakeups = new Semaphore(0);
 
-    /** Completed when the current term's database is closed; null unless the term was resigned. Under the lock. */
+    /**
+     * Completes when the current term's database is closed. Null unless the replica is resigning. Guarded by the
+     * monitor's lock.
+     */
     private @Nullable CompletableFuture<Void> resignation;
 
     private volatile @Nullable ReplicaStatus reported;
     private volatile boolean isServing;
     private volatile boolean isStopped;
 
-    /** @param fail stops the replica for good */
+    /**
+     * Creates the thread without starting it.
+     *
+     * @param fail stops the replica permanently
+     */
     Tenure(
             DatabaseOptions options,
             Monitor monitor,
@@ -65,7 +72,7 @@ final class Tenure {
         thread.start();
     }
 
-    /** Whether the listener has the open database. */
+    /** Returns whether the listener has the open database. */
     boolean isServing() {
         return isServing;
     }
@@ -191,7 +198,7 @@ final class Tenure {
         }
     }
 
-    /** Returns once the thread has ended. There must be no term. */
+    /** Stops the thread, and waits until it has ended. There must be no current term. */
     void stop() {
         isStopped = true;
         wakeups.release();

@@ -5,7 +5,7 @@ import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.runtime.folder.Leadership;
 
-/** What the database of one {@link Term} is opened on. */
+/** The storage, the blobs and the read barrier with which the database of one {@link Term} is opened. */
 record TermLeadership(Monitor monitor, Term term, Storage storage, ReplicaObjects objects) implements Leadership {
 
     TermLeadership(Monitor monitor, Term term, ReplicaObjects objects) {

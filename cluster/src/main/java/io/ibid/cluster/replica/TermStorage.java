@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A {@link Term} as a storage whose {@code sync} waits for the log, and not for the local disk. Every wait ends with
- * the term at the latest.
+ * Presents a {@link Term} as a storage whose {@code sync} waits for the log instead of the local disk. Every wait ends
+ * when the term does, at the latest.
  */
 final class TermStorage implements Storage {
     private final Monitor monitor;
@@ -59,7 +59,7 @@ final class TermStorage implements Storage {
         return syncs.get();
     }
 
-    /** Sends what nobody has waited for. The replica's store stays open. */
+    /** Flushes the writes that no caller has waited for. The replica's store stays open. */
     @Override
     public void close() {
         monitor.run(term::flush);

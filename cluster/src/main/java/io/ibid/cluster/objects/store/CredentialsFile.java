@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * One profile of a file like {@code ~/.aws/credentials}. It is read for each request, so whatever renews it need not
- * tell the server. A file that is missing or incomplete may be in the middle of such a renewal, so that failure is
+ * One profile of a file like {@code ~/.aws/credentials}. The file is read for each request, so a tool that renews it
+ * need not notify the server. A missing or incomplete file may be in the middle of such a renewal, so that failure is
  * transient.
  */
 public record CredentialsFile(Path file, String profile) implements S3Credentials.Source {
@@ -51,7 +51,7 @@ public record CredentialsFile(Path file, String profile) implements S3Credential
         return values;
     }
 
-    /** The text of a file with credentials or a token. */
+    /** Reads a file with credentials or a token. */
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).strip();

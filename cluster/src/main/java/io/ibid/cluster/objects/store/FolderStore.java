@@ -20,8 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file for each object, in a folder that all servers share. It needs an atomic rename, and no locks. The temporary
- * file that a crash leaves behind is listed like an object, so it is deleted with its neighbours.
+ * An object store with one file for each object, in a folder that all servers share. It needs an atomic rename, and no
+ * locks. A temporary file that a crash leaves behind is listed like an object, so it is deleted together with the
+ * objects beside it.
  */
 public final class FolderStore implements ObjectStore {
     private final Path root;
@@ -70,7 +71,10 @@ public final class FolderStore implements ObjectStore {
         }
     }
 
-    /** Reads one folder's names. Whether each is an object or a folder shows when it is listed in turn. */
+    /**
+     * Lists one folder. Each name is returned as a longer prefix, and turns out to be an object or a folder when it is
+     * listed itself.
+     */
     @Override
     public Page list(String prefix, String position) {
         List<String> below = new ArrayList<>();

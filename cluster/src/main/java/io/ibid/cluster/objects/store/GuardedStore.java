@@ -23,16 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a slow or silent object store from holding its callers. Thread-safe.
+ * Keeps a slow or unresponsive object store from blocking its callers. Thread-safe.
  *
  * <ul>
- *   <li>Each request runs on a bounded pool, and its caller waits for a limited time. So even a hung mount, which no
- *       interrupt ends, holds only threads of this pool.
- *   <li>A timeout or a {@link TransientFailure} is retried with exponential backoff and jitter. The call then fails
- *       with {@code cluster/unavailable}.
- *   <li>It is a circuit breaker: once no request has been answered for the whole time of the retries, calls fail at
- *       once, until a {@link
- *       #probe} succeeds.
+ * <li>Each request runs on a bounded pool, and its caller waits for a limited time. So even a hung mount, which ignores
+ *     interrupts, blocks only threads of this pool.
+ * <li>A timeout or a {@link TransientFailure} is retried with exponential backoff and jitter. When the retries run out,
+ *     the call fails with {@code cluster/unavailable}.
+ * <li>A circuit breaker opens once no request has had a response for the whole retry period. Calls then fail
+ *     immediately, until a {@link #probe} succeeds.
  * </ul>
  */
 public final class GuardedStore implements AutoCloseable {
@@ -55,7 +54,7 @@ public final class GuardedStore implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("ibid-object-request-", 1).factory());
 
-    /** Null if the latest request was answered. */
+    /** The current outage, or null if the latest request had a response. */
     private final AtomicReference<@Nullable Outage> outage = new AtomicReference<>();
 
     private record Outage(long sinceMs, String lastFailure) {}
@@ -67,7 +66,7 @@ public final class GuardedStore implements AutoCloseable {
     }
 
     /**
-     * The store for one task. Closing it has no effect.
+     * Returns a view of the store for one task. Closing the view has no effect.
      *
      * @param retryMs how long each call may take, if that is less than usual
      * @param isCancelled ends a call as an interrupt does
@@ -80,13 +79,17 @@ public final class GuardedStore implements AutoCloseable {
         return store.location();
     }
 
-    /** The latest failure, while no request is answered; otherwise null. */
+    /** Returns the latest failure during an outage, and otherwise null. */
     public @Nullable String outage() {
         Outage present = outage.get();
         return present == null ? null : present.lastFailure();
     }
 
-    /** @throws IbidException {@code cluster/unavailable} while calls fail at once */
+    /**
+     * Checks the circuit breaker.
+     *
+     * @throws IbidException {@code cluster/unavailable} while it is open
+     */
     public void requireAvailable() {
         Outage present = outage.get();
         if (present != null && OBJECT_RETRY_MS.isReachedBy(nowMs() - present.sinceMs())) {

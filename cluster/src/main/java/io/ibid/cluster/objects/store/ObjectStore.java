@@ -5,29 +5,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that fit in memory, by key. A key is a path with {@code /} between its segments. Thread-safe. Calls block,
- * and fail with {@code store/backend}; a call that failed may still have its effect, even later. {@link GuardedStore}
- * adds time limits and retries.
+ * Stores objects that fit in memory, by key. A key is a path with {@code /} between its segments. Thread-safe. Calls
+ * block, and fail with {@code store/backend}. A call that failed may still take effect, even later.
+ * {@link GuardedStore} adds time limits and retries.
  */
 public interface ObjectStore extends AutoCloseable {
 
     /** Stores the object atomically and durably. */
     void put(String key, byte[] content);
 
-    /** Null if there is no such object. */
+    /** Returns the object, or null if there is none. */
     byte @Nullable [] get(String key);
 
     /**
-     * A part of a listing.
+     * One page of a listing.
      *
-     * @param unlisted longer prefixes, whose objects are to be listed separately
-     * @param next fetches the following part when it is given to {@link #list(String, String)}; empty after the last
-     *     one
+     * @param unlisted longer prefixes, whose objects must be listed separately
+     * @param next the position of the next page, for {@link #list(String, String)}; empty after the last page
      */
     record Page(List<String> keys, List<String> unlisted, String next) {}
 
     /**
-     * Some keys of the objects below a prefix, in any order. One call does a bounded amount of work.
+     * Returns one page of the keys below a prefix, in any order. One call does a bounded amount of work.
      *
      * @param prefix whole segments, with a final {@code /}
      * @param position empty for the first page
@@ -45,10 +44,10 @@ public interface ObjectStore extends AutoCloseable {
         } while (!position.isEmpty());
     }
 
-    /** Has no effect if there is no such object. */
+    /** Deletes the object, if it exists. */
     void delete(String key);
 
-    /** Where the objects are, for messages. It holds no secret. */
+    /** Returns the store's location for use in messages. It contains no secret. */
     String location();
 
     @Override

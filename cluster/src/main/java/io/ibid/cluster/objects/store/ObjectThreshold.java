@@ -12,19 +12,20 @@ public enum ObjectThreshold implements Threshold {
 
     /** The keys that one request lists from S3. */
     S3_LIST_KEYS(Range.tunable(1_000, 1, 5)),
-    /** A request to the object store fails after this time, with its body and its response. */
+    /** The timeout of a request to the object store, including the transfer of its body and its response. */
     OBJECT_REQUEST_MS(Range.limit(30_000)),
-    /** A request is retried for this time. After as long without any response, calls fail at once. */
+    /** A request is retried for this long. After the same time without any response, calls fail immediately. */
     OBJECT_RETRY_MS(Range.limit(60_000)),
 
     /**
-     * A database that has not changed gets a checkpoint once this many records, such as those of reads, follow the last
-     * one.
+     * A database that has not changed gets a checkpoint once this many records follow the last one. Reads add such
+     * records.
      */
     UNCHANGED_LOG_RECORDS(Range.limit(1_000_000)),
 
     /**
-     * A leader remembers this many attachments that it has deleted. A later leader collects the objects of any others.
+     * A leader remembers this many attachments that it has deleted. A later leader deletes the objects of any further
+     * ones.
      */
     RELEASED_ATTACHMENTS(Range.limit(100_000));
 

@@ -21,6 +21,8 @@ public record S3Bucket(
     private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /**
+     * Validates the address of a bucket.
+     *
      * @param url {@code s3://BUCKET[/PREFIX]}
      * @throws IbidException {@code validation/invalid}; the message quotes no URL, which might hold a password
      */
@@ -37,7 +39,10 @@ public record S3Bucket(
         return new S3Bucket(parts.group(1), prefix, region, endpoint == null ? null : normalized(endpoint));
     }
 
-    /** A request's signature covers its Host header, which omits the scheme's default port. */
+    /**
+     * Validates an endpoint and removes a default port, because a request's signature covers its Host header, which
+     * omits that port.
+     */
     private static String normalized(String endpoint) {
         String expected = "the S3 endpoint must be http://HOST[:PORT] or https://HOST[:PORT]";
         try {
@@ -63,8 +68,8 @@ public record S3Bucket(
     }
 
     /**
-     * The bucket's URL, with a final {@code /}. AWS takes the name in the host, unless its certificate would not cover
-     * that.
+     * Returns the bucket's URL, with a final {@code /}. For AWS the bucket's name is part of the host name, unless
+     * AWS's certificate would not cover that host.
      */
     String url() {
         if (endpoint != null) {

@@ -35,13 +35,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects in a bucket of S3 or of a compatible server. Each call makes one request, and waits until it is answered or
- * interrupted.
+ * Objects in a bucket of S3 or of a compatible server. Each call makes one request, and waits for the response or an
+ * interrupt.
  */
 public final class S3Store implements ObjectStore {
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
-    /** Besides these, any 403 may mean that the credentials are outdated. */
+    /** The error codes of outdated credentials. Any status 403 may mean the same. */
     private static final Set<String> REJECTED_TOKEN = Set.of("ExpiredToken", "InvalidToken", "TokenRefreshRequired");
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -74,7 +74,10 @@ public final class S3Store implements ObjectStore {
                 .build();
     }
 
-    /** The library's own HTTP client has no timeout for sending, and ignores interrupts. */
+    /**
+     * Sends a request with the JDK's HTTP client. The library's own client has no timeout for sending, and ignores
+     * interrupts.
+     */
     private ResponseInputStream send(URL url, String method, Map<String, String> headers, byte @Nullable [] body)
             throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url.toString()))
@@ -154,7 +157,11 @@ public final class S3Store implements ObjectStore {
         return s3.url(bucket.url() + bucket.prefix() + key);
     }
 
-    /** @throws TransientFailure unless the server has given an answer that it would give again */
+    /**
+     * Signs and sends one request.
+     *
+     * @throws TransientFailure if a retry might get a different response
+     */
     private Response call(String operation, String key, Function<Client, Request> request) {
         S3Credentials keys = credentials.get();
         Response response;
@@ -175,7 +182,7 @@ public final class S3Store implements ObjectStore {
         return response;
     }
 
-    /** A missing bucket, or a proxy, responds with 404 too. */
+    /** Checks the error code as well as the status, because a missing bucket or a proxy responds with 404 too. */
     private static boolean isMissingKey(Response response) {
         return response.statusCode() == 404 && errorCode(response).equals("NoSuchKey");
     }
@@ -198,7 +205,7 @@ public final class S3Store implements ObjectStore {
                 + (error == null ? "" : " " + text(error, "Code") + ": " + text(error, "Message"));
     }
 
-    /** Null if the body is not XML. */
+    /** Parses the body, or returns null if it is not XML. */
     private static @Nullable XmlElement xml(Response response) {
         try {
             return response.content().length == 0 ? null : XmlElement.parse(response.contentUtf8());

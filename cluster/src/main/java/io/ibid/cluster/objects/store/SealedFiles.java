@@ -39,14 +39,14 @@ public final class SealedFiles {
     }
 
     /**
-     * The stream's reads throw {@code store/corrupt} for a file that is damaged, unfinished or missing. They return
-     * only authentic bytes.
+     * Opens a file. The stream returns only authenticated bytes, and its reads throw {@code store/corrupt} if the file
+     * is damaged, unfinished or missing.
      */
     public InputStream open(String name) {
         return new Input(name);
     }
 
-    /** The finished files below a prefix. */
+    /** Returns the names of the finished files below a prefix. */
     public List<String> list(String prefix) {
         List<String> names = new ArrayList<>();
         forEachPart(prefix, (name, part) -> {
@@ -81,7 +81,7 @@ public final class SealedFiles {
         return "object " + objectKey(name, number, isLast) + " part " + number;
     }
 
-    /** A file that is being written. Closing it does not finish it. One thread. */
+    /** A file that is being written. Closing it does not finish it. Confined to one thread. */
     public final class Output extends OutputStream {
         private final String name;
         private final ByteArrayOutputStream part = new ByteArrayOutputStream();
@@ -110,7 +110,7 @@ public final class SealedFiles {
             length += count;
         }
 
-        /** Returns the file's length. */
+        /** Writes the last part, and returns the file's length. */
         public long finish() {
             putPart(true);
             return length;
@@ -175,7 +175,10 @@ public final class SealedFiles {
         }
     }
 
-    /** A folder's streams ignore interrupts, and a server that stops must not wait for a whole file. */
+    /**
+     * Checks for an interrupt between parts. A folder's streams ignore interrupts, and a stopping server must not wait
+     * for a whole file.
+     */
     private static void requireNotInterrupted(String name) {
         if (Thread.currentThread().isInterrupted()) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "the transfer of " + name + " was interrupted");

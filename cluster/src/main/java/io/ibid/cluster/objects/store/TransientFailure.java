@@ -5,7 +5,8 @@ import io.ibid.core.error.IbidException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call to an object store has failed for a reason that may pass, such as {@code 503 SlowDown} or a lost connection.
+ * A call to an object store has failed for a reason that may be temporary, such as {@code 503 SlowDown} or a lost
+ * connection.
  */
 final class TransientFailure extends IbidException {
     private static final long serialVersionUID = 1;
