@@ -83,7 +83,7 @@ final class Features {
     final List<Filter> filters = new ArrayList<>();
     final WsRouting.Builder sockets = WsRouting.builder();
 
-    /** Of the port for the other servers of a cluster. */
+    /** The filters of the internal port, which the other servers of a cluster use. */
     final List<Filter> internalFilters = new ArrayList<>();
 
     final WsRouting.Builder internalSockets = WsRouting.builder();
@@ -101,9 +101,11 @@ final class Features {
     private final List<Authentication.Verifier> verifiers = new ArrayList<>();
 
     /**
+     * Creates all features.
+     *
      * @param cluster null on a single server
-     * @param main those of the main database, whose folder also holds the audit log
-     * @param closeOnStop takes what must be closed when the server stops, before its port closes
+     * @param main the options of the main database, whose folder also holds the audit log
+     * @param closeOnStop receives the resources that must be closed when the server stops, before its port closes
      */
     Features(
             ServerOptions options,
@@ -294,7 +296,7 @@ final class Features {
         }
     }
 
-    /** The outermost filter comes first. */
+    /** Adds the filters, the outermost one first. */
     private void addFilters(Authentication authentication) {
         List<Filter> onLeader = new ArrayList<>(List.of(new FailureAudit(audit), authentication));
         onLeader.add(new AdmitRequests());

@@ -23,8 +23,8 @@ public final class HelidonHttpListener implements HttpListener {
     }
 
     /**
-     * Peers with a credential use TLS inside their WebSocket, so their port needs no certificate to be reachable from
-     * other machines.
+     * Chooses the port's TLS. Peers with a credential use TLS inside their WebSocket, so their port needs no
+     * certificate to be reachable from other machines.
      */
     private static TlsChoice tls(OpenDatabase database, HttpOptions options) {
         HttpOptions.TlsFiles files = options.tls();

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Server implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
-    /** What the features opened, the newest first. */
+    /** The resources that the features have opened, newest first. */
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     private final Databases databases;
@@ -57,14 +57,18 @@ public final class Server implements HttpServer {
     /**
      * Starts a server, and returns once its port is open.
      *
-     * @throws IbidException {@code transport/listen-failed} when the port cannot be had, {@code validation/invalid} for
+     * @throws IbidException {@code transport/listen-failed} if the port cannot be bound, {@code validation/invalid} for
      *     a bad option
      */
     public static Server start(OpenDatabase main, ServerOptions options) {
         return start(main, options, ServedOpenDatabase::new);
     }
 
-    /** @param served gives the data routes their view of a database */
+    /**
+     * Starts a server with another view of its databases, for tests.
+     *
+     * @param served gives the data routes their view of a database
+     */
     static Server start(OpenDatabase main, ServerOptions options, Function<OpenDatabase, ServedDatabase> served) {
         ApiKeyFile keyFile = new ApiKeyFile(main.directory(), main.cipher());
         String given = options.operatorKey();
@@ -75,7 +79,7 @@ public final class Server implements HttpServer {
         Server server =
                 new Server(databases, null, main.options().in(main.directory()), options, key.key()::matches, served);
         server.generatedApiKey = key.text();
-        // Saved only once the port is open: a start that fails never shows its key.
+        // Save the key only once the port is open, because a start that fails never shows its key to the operator.
         try {
             if (key.text() != null) {
                 keyFile.save(key.key());
@@ -168,15 +172,16 @@ public final class Server implements HttpServer {
     }
 
     /**
-     * In a cluster: opens the peer port, whose devices go to the leader of the main database.
+     * Opens the peer port of a server in a cluster. Devices that connect to it are forwarded to the leader of the main
+     * database.
      *
-     * @return {@code HOST:PORT}, with the port that was chosen if 0 was asked for
+     * @return {@code HOST:PORT}, with the port that was chosen if the address has port 0
      */
     public String listenForPeers(String address) {
         return requireCluster().listenForPeers(PeerAddress.parse(address));
     }
 
-    /** In a cluster: waits until the main database has a leader, and returns false if it has none in time. */
+    /** Waits until the main database of a cluster has a leader. Returns false after the timeout. */
     public boolean awaitLeader(Duration timeout) throws InterruptedException {
         return requireCluster().awaitLeader(timeout);
     }
@@ -186,8 +191,8 @@ public final class Server implements HttpServer {
     }
 
     /**
-     * See {@link ListenerAuthority#follow}. A server of a cluster first waits for the rotations that the leader knows
-     * of.
+     * See {@link ListenerAuthority#follow}. A server of a cluster first waits until it has seen all key rotations that
+     * the leader knows of.
      */
     public void followAuthority(Consumer<X509Certificate> listener) {
         if (cluster != null) {
@@ -206,7 +211,7 @@ public final class Server implements HttpServer {
         return databases;
     }
 
-    /** Every route that this server serves, except the WebSocket. */
+    /** Returns every route that this server serves, except the WebSocket. */
     public List<Route> routes() {
         return routes.routes();
     }
@@ -221,7 +226,7 @@ public final class Server implements HttpServer {
         return endpoint.port();
     }
 
-    /** {@code https} or {@code http}. */
+    /** Returns {@code https} or {@code http}. */
     public String scheme() {
         return endpoint.hasTls() ? "https" : "http";
     }
@@ -236,7 +241,7 @@ public final class Server implements HttpServer {
         drain.run(delay, timeout, cluster == null ? () -> {} : cluster.cluster()::handOver);
     }
 
-    /** Lets running statements end, closes the port, and then closes all databases but the main one. */
+    /** Waits for running statements, closes the port, and then closes all databases except the main one. */
     @Override
     public synchronized void close() {
         try {

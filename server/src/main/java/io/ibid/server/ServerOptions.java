@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link Server} is started. Each option has a getter and a chaining setter. The server reads them while it
- * starts.
+ * The options with which a {@link Server} is started. Each option has a getter and a chaining setter. The server reads
+ * them while it starts.
  */
 public final class ServerOptions {
     private final String host;
@@ -39,7 +39,11 @@ public final class ServerOptions {
     private @Nullable String clusterAddress;
     private InstantSource clock = InstantSource.system();
 
-    /** @param port 0 for any free one */
+    /**
+     * Creates the default options.
+     *
+     * @param port 0 for any free port
+     */
     public ServerOptions(String host, int port) {
         this.host = host;
         this.port = port;
@@ -53,7 +57,7 @@ public final class ServerOptions {
         return port;
     }
 
-    /** The key that opens everything; null: the one that was generated at the first start. */
+    /** Returns the key that has every right, or null to use the key that was generated at the first start. */
     public @Nullable String operatorKey() {
         return operatorKey;
     }
@@ -63,7 +67,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** The key that opens only this server's own {@code /metrics}; null for none. */
+    /** Returns the key that may read only this server's own {@code /metrics}, or null. */
     public @Nullable String metricsKey() {
         return metricsKey;
     }
@@ -73,7 +77,10 @@ public final class ServerOptions {
         return this;
     }
 
-    /** The domains below which a host name names a database. Without any, the first label of every host name may. */
+    /**
+     * Returns the domains below which a host name selects a database. If there are none, the first label of any host
+     * name may select one.
+     */
     public List<String> databaseDomains() {
         return databaseDomains;
     }
@@ -110,7 +117,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** The folder whose files are served without a key; null for none. */
+    /** Returns the folder whose files are served without a key, or null. */
     public @Nullable Path staticContent() {
         return staticContent;
     }
@@ -120,7 +127,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** Whether the browser console is served at {@code /}. */
+    /** Returns whether the browser console is served at {@code /}. */
     public boolean servesConsole() {
         return servesConsole;
     }
@@ -130,7 +137,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** Whether devices may log in and sync over WebSocket. */
+    /** Returns whether devices may log in and sync over WebSocket. */
     public boolean acceptsDevices() {
         return acceptsDevices;
     }
@@ -141,8 +148,8 @@ public final class ServerOptions {
     }
 
     /**
-     * Kinds of sinks for change feeds. Each replaces the provided one of its name, as a cluster does to offer its own
-     * brokers.
+     * Returns additional types of sinks for change feeds. Each replaces the built-in type of the same name. A cluster
+     * uses this to offer its own brokers.
      */
     public List<SinkType> sinkTypes() {
         return sinkTypes;
@@ -153,7 +160,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** The providers that decide logins. With any, nothing is open without a credential. */
+    /** Returns the providers that decide logins. If there is one, every access needs a credential. */
     public List<IdentityProvider> providers() {
         return providers;
     }
@@ -163,7 +170,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** How long to wait for the providers that the operator gives a database. */
+    /** Returns the timeout of the providers that the operator adds to a single database. */
     public Duration providerTimeout() {
         return providerTimeout;
     }
@@ -174,8 +181,8 @@ public final class ServerOptions {
     }
 
     /**
-     * What devices must present in a development login; null: any token, but only from this machine and without a
-     * provider.
+     * Returns the token that devices must present in a development login. If it is null, any token is accepted, but
+     * only from this machine and only if there is no provider.
      */
     public @Nullable String developmentToken() {
         return developmentToken;
@@ -187,7 +194,8 @@ public final class ServerOptions {
     }
 
     /**
-     * Routes of the program that starts the server, such as the demo's. They pass the same filters as the server's own.
+     * Returns the routes that the embedding program adds, such as the demo's. They pass the same filters as the
+     * server's own.
      */
     public List<Route> extraRoutes() {
         return extraRoutes;
@@ -198,7 +206,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** Meters of the program that starts the server, for {@code /metrics}. */
+    /** Returns the meters that the embedding program adds to {@code /metrics}. */
     public List<MeterBinder> extraMeters() {
         return extraMeters;
     }
@@ -208,7 +216,10 @@ public final class ServerOptions {
         return this;
     }
 
-    /** {@code HOST:PORT} on which the other servers of a cluster reach this one; null: a free port on {@link #host}. */
+    /**
+     * Returns the {@code HOST:PORT} on which the other servers of a cluster reach this one, or null for a free port on
+     * {@link #host}.
+     */
     public @Nullable String clusterAddress() {
         return clusterAddress;
     }
@@ -218,7 +229,7 @@ public final class ServerOptions {
         return this;
     }
 
-    /** The clock by which credentials expire. */
+    /** Returns the clock by which credentials expire. */
     public InstantSource clock() {
         return clock;
     }

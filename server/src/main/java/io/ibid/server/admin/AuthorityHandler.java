@@ -28,7 +28,11 @@ public final class AuthorityHandler {
     private final Supplier<Collection<String>> releases;
     private final Runnable afterRotation;
 
-    /** @param releases gives those of the cluster's servers */
+    /**
+     * Creates the handler.
+     *
+     * @param releases supplies the releases that the cluster's servers run
+     */
     public AuthorityHandler(
             PerDatabase<DeviceCredentials> credentials,
             AuditLog audit,
@@ -91,7 +95,7 @@ public final class AuthorityHandler {
                 .build();
     }
 
-    /** The SHA-256 of the certificate. */
+    /** Returns the SHA-256 of the certificate. */
     private static Value fingerprint(@Nullable CertificateAuthority authority) {
         try {
             return authority == null

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code GET /api/v5/backup}: streams a backup of the running databases. Runs in the connection's thread. */
 public final class BackupHandler {
-    /** Present in the response if the backup is encrypted. */
+    /** The response has this header if the backup is encrypted. */
     public static final String ENCRYPTED_HEADER = "X-Ibid-Encrypted";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
@@ -76,7 +76,10 @@ public final class BackupHandler {
         }
     }
 
-    /** The CA cannot be withheld like another secret: without it, the restored database would lock its clients out. */
+    /**
+     * Returns whether this database's CA also signs the TLS certificate that other databases use. The CA cannot be
+     * withheld from a backup like other secrets, because the restored database would then lock its clients out.
+     */
     private boolean holdsAuthorityOfOthers(String databaseId) {
         return tls instanceof TlsChoice.FromOwnAuthority
                 && databaseId.equals(databases.mainId())
@@ -84,8 +87,8 @@ public final class BackupHandler {
     }
 
     /**
-     * Whether the operator would get all databases. A host name that names the main database narrows nothing, because
-     * it may be the server's only name.
+     * Returns whether the request asks for all databases, if the operator makes it. A host name that selects the main
+     * database does not narrow the backup, because it may be the server's only name.
      */
     public static boolean namesWholeServer(Exchange exchange, Databases databases) {
         return !hasOption(exchange, "scope", "database")
@@ -93,7 +96,7 @@ public final class BackupHandler {
                 && exchange.databaseId().equals(databases.mainId());
     }
 
-    /** Whether the query has the parameter, which takes only one value. */
+    /** Returns whether the query has the parameter, which has only one valid value. */
     private static boolean hasOption(Exchange exchange, String name, String only) {
         String value = exchange.request().query().first(name).orElse(null);
         if (value != null && !value.equals(only)) {
@@ -104,11 +107,11 @@ public final class BackupHandler {
     }
 
     /**
-     * The status is sent first, so a later failure can only end the body with its message. The connection is then
-     * broken, which every HTTP client notices, but which may cost the message.
+     * Streams the backup. The status is sent first, so a later failure can only append its message to the body. The
+     * connection is then aborted, which every HTTP client notices, but which may lose the message.
      *
-     * @param hasInlineErrors whether the client verifies the backup, and would rather get the message in a complete
-     *     response
+     * @param hasInlineErrors whether the client verifies the backup itself, and prefers a complete response that ends
+     *     with the message
      */
     private void stream(Exchange exchange, List<BackupSource> sources, boolean hasInlineErrors) {
         ServerResponse response = exchange.response();
@@ -145,7 +148,7 @@ public final class BackupHandler {
         return Value.Struct.builder().put("commits", commits.build()).build();
     }
 
-    /** An incomplete backup is audited too: the client may have received keys and documents. */
+    /** Audits an incomplete backup, because the client may still have received keys and documents. */
     private void recordFailure(Exchange exchange, Exception cause) {
         String reason = String.valueOf(cause.getMessage());
         LOG.warn("A backup for {} was not completed: {}", exchange.principal().name(), reason);

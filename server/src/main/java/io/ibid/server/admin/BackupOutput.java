@@ -15,15 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a backup. It fails when the client stops reading or its key is revoked, so that neither holds the
- * snapshots for ever.
+ * The response body of a backup. Writing fails when the client stops reading or its key is revoked, so that such a
+ * client cannot hold the snapshots forever.
  */
 final class BackupOutput extends OutputStream {
     private final OutputStream body;
     private final Principal principal;
     private final ClientShare share;
 
-    /** Null while the backup waits for its client, which must not keep a processor from others. */
+    /**
+     * The backup's share of a processor. Null while the backup waits for its client, so that it does not keep a
+     * processor from other requests.
+     */
     private @Nullable Turn turn;
 
     BackupOutput(OutputStream body, Principal principal, ClientShare share) {
@@ -32,7 +35,7 @@ final class BackupOutput extends OutputStream {
         this.share = share;
     }
 
-    /** Writes the backup, and takes turns with long reads meanwhile. */
+    /** Writes the backup, sharing the processors with long reads. */
     Manifest writeBackup(List<BackupSource> sources) throws IOException {
         try {
             return BackupWriter.write(sources, this, this::awaitTurn);

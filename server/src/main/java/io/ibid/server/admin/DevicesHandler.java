@@ -11,7 +11,9 @@ import io.ibid.server.routing.Exchange;
 
 /** {@code DELETE /api/v5/mesh/{peerKey}}: drops the sync state and the last report of a peer that is not connected. */
 public final class DevicesHandler {
-    /** A deletion would reach the device if it returns, and remove its own copy. */
+    /**
+     * Evicts the report, because a deletion would sync to the device if it returns, and remove the device's own copy.
+     */
     private static final String EVICT_REPORT = "EVICT FROM " + DocumentKey.SMALL_PEER_INFO + " WHERE _id = :peerKey";
 
     private final AuditLog audit;

@@ -16,19 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a server out of service without losing a response. As a filter, it counts running requests and later refuses
- * new ones.
+ * Takes a server out of service without losing a response. As a filter, it counts running requests, and rejects new
+ * ones once the drain's delay has passed.
  */
 public final class Drain implements Filter {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-    /** The routes with which the drain itself is watched. */
+    /** The routes that monitor the drain itself, and are therefore always served. */
     private static final Set<String> PROBES = Set.of("/health", "/ready", "/metrics");
 
     private final Databases databases;
     private final InFlight requests = new InFlight();
     private final List<Runnable> streams = new ArrayList<>();
-    /** Those that other servers had forwarded when the drain began to wait. */
+    /** The forwarded requests that were running when the drain began to wait. */
     private final InFlight forwarded = new InFlight();
 
     private volatile boolean hasBegun;
@@ -37,7 +37,10 @@ public final class Drain implements Filter {
         this.databases = databases;
     }
 
-    /** Before the server starts: registers what ends responses that would never finish by themselves. */
+    /**
+     * Registers an action that ends streaming responses, which would never finish by themselves. Call it before the
+     * server starts.
+     */
     public void endStreamsWith(Runnable end) {
         streams.add(end);
     }
@@ -62,8 +65,8 @@ public final class Drain implements Filter {
     }
 
     /**
-     * The filter for requests that other servers forward. They are never refused, because this server leads until it
-     * leaves.
+     * Filters the requests that other servers forward. They are never rejected, because this server leads until it
+     * leaves the cluster.
      */
     public void applyToForwarded(Exchange exchange, Runnable next) {
         boolean isAwaited = forwarded.tryEnter();
@@ -84,11 +87,11 @@ public final class Drain implements Filter {
     }
 
     /**
-     * Fails {@code /ready}, refuses new requests, waits for the running ones, and then ends the sessions of devices.
-     * The sessions go last because a running remote query needs them.
+     * Fails {@code /ready}, rejects new requests, waits for the running ones, and then ends the sessions of devices.
+     * The sessions end last because a running remote query needs them.
      *
-     * @param delay for which new requests are still served, so that a load balancer can notice {@code /ready} first
-     * @param timeout for the running requests
+     * @param delay how long new requests are still served, so that a load balancer can notice {@code /ready} first
+     * @param timeout how long to wait for the running requests
      * @param handOver gives the databases of a cluster to other servers, so that this one only forwards
      */
     public void run(Duration delay, Duration timeout, Runnable handOver) {

@@ -27,8 +27,8 @@ public final class ErasureHandler {
     }
 
     /**
-     * {@code GET /api/v5/unreferenced-attachments}: one page, and in {@code next} the {@code after} of the following
-     * one.
+     * {@code GET /api/v5/unreferenced-attachments}: sends one page. Its {@code next} is the {@code after} parameter for
+     * the following page.
      */
     public void list(Exchange exchange) {
         String after = exchange.request().query().first("after").orElse("");

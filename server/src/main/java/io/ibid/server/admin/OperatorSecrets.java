@@ -7,7 +7,7 @@ import io.ibid.server.database.DatabaseConfiguration;
 import io.ibid.server.feed.SinkTypes;
 import java.util.Map;
 
-/** The one list of what the operator keeps in a database, and an administrator's backup must not hold. */
+/** The single list of the operator's secrets in a database, which an administrator's backup must not contain. */
 final class OperatorSecrets {
     private OperatorSecrets() {}
 

@@ -71,7 +71,7 @@ public final class ProvidersHandler {
         exchange.sendJson(200, body(after).with("warnings", new Value.Array(warnings(before, after))));
     }
 
-    /** Names the effects that the operator may not expect. */
+    /** Returns warnings about effects that the operator may not expect. */
     private static List<Value> warnings(List<Value.Struct> before, List<Value.Struct> after) {
         List<Value> warnings = new ArrayList<>();
         for (Value.Struct provider : before) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admission implements AutoCloseable {
     final ProcessorTurns processors = new ProcessorTurns(Runtime.getRuntime().availableProcessors());
 
-    /** Of the requests that need no database on this server. */
+    /** The ids of the requests that need no database on this server. */
     final RequestIds serverRequestIds = new RequestIds();
 
     /** Null without {@code --rate-limit-key}. */
@@ -30,12 +30,18 @@ public final class Admission implements AutoCloseable {
             1, Thread.ofPlatform().name("ibid-disk-quota").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
     private final PerDatabase<DatabaseAdmission> databases;
 
-    /** @param keyRate of each credential in a database that has no rate of its own; null for no limit */
+    /**
+     * Creates the shares of all resources.
+     *
+     * @param keyRate the rate limit of each credential in a database that has no such limit of its own; null for no
+     *     limit
+     */
     public Admission(Databases databases, Limits limits, @Nullable Rate keyRate) {
         this.keyRate = keyRate == null ? null : new RateLimiter(keyRate, "key");
         for (Resource resource : Resource.values()) {
             long capacity = capacity(resource, limits);
-            // The guaranteed parts of all databases at most double the capacity. Connections have a hard limit.
+            // The guaranteed parts of all databases together at most double the capacity. Connections have a hard
+            // limit, so their part is minimal.
             long guaranteed = resource == Resource.CONNECTIONS
                     ? 1
                     : Math.ceilDiv(capacity, DATABASES.range().production());
@@ -62,7 +68,11 @@ public final class Admission implements AutoCloseable {
         };
     }
 
-    /** @param database null if the request needs none on this server */
+    /**
+     * Returns a client's share of the server.
+     *
+     * @param database null if the request needs no database on this server
+     */
     public ClientShare shareOf(Client client, @Nullable HostedDatabase database) {
         return new ClientShare(this, client, database == null ? null : of(database));
     }
@@ -79,7 +89,7 @@ public final class Admission implements AutoCloseable {
         return of(resource).capacity();
     }
 
-    /** What the requests for a database hold now, including the operator's. */
+    /** Returns how much of a resource the requests for a database hold now, including the operator's requests. */
     public long held(Resource resource, String databaseId) {
         return of(resource).heldBy(databaseId) + of(resource).heldBy(Client.operatorTenant(databaseId));
     }

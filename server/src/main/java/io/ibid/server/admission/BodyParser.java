@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 /**
  * Parses one body within its client's share of {@link Resource#PARSED_MEMORY}.
  *
- * <p>Parsers that waited for memory in the middle of their bodies would wait for each other. So one that finds no
- * memory drops its values, waits for twice as much as it had, and starts again.
+ * <p>Parsers that waited for memory in the middle of their bodies could deadlock. So a parser that gets no more memory
+ * drops its values, waits for twice as much as it had, and starts again.
  */
 final class BodyParser implements ParseBudget.Pool {
     private final FairShare.Claim claim;
     private final Supplier<Refusal> noMemory;
 
-    /** What the claim holds beyond what the budget has asked for. */
+    /** The bytes that the claim holds beyond what the budget has requested. */
     private long spareBytes;
 
     BodyParser(FairShare.Claim claim, Supplier<Refusal> noMemory) {

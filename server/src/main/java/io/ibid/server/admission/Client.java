@@ -3,7 +3,7 @@ package io.ibid.server.admission;
 import io.ibid.core.auth.Permissions;
 
 /**
- * Who holds a resource.
+ * The holder of a resource: one credential in one database.
  *
  * @param credential the name of a key or a user
  */
@@ -11,12 +11,12 @@ public record Client(String databaseId, String credential, Kind kind) {
     /** How far a credential is trusted. */
     public enum Kind {
         /**
-         * Has permissions that exclude some documents. Many such credentials share a database, and their holders are
+         * A credential whose permissions exclude some documents. Many such credentials share a database, and they are
          * the least trusted.
          */
         RESTRICTED,
         UNRESTRICTED,
-        /** Has a share of its own beside each database's, so that no tenant can use it up. */
+        /** The operator has a separate share beside each database's, so that no tenant can use it up. */
         OPERATOR;
 
         public static Kind of(Permissions permissions) {
@@ -24,7 +24,7 @@ public record Client(String databaseId, String credential, Kind kind) {
         }
     }
 
-    /** The name under which its requests and those of the database's other credentials are counted together. */
+    /** Returns the name under which this client is counted together with the database's other credentials. */
     String tenant() {
         return kind == Kind.OPERATOR ? operatorTenant(databaseId) : databaseId;
     }

@@ -16,13 +16,13 @@ import io.ibid.server.http.Refusal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one client may take of the server. A request asks it for everything that it needs. Thread-safe. */
+/** One client's share of the server. A request acquires all its resources through it. Thread-safe. */
 public final class ClientShare implements ResourceShare {
     private final Admission admission;
     private final Client client;
     private final @Nullable DatabaseAdmission database;
 
-    /** The one that runs the statements of this share, if any. */
+    /** The worker that runs the statements of this share, if any. */
     private final @Nullable Worker worker;
 
     ClientShare(Admission admission, Client client, @Nullable DatabaseAdmission database) {
@@ -46,22 +46,23 @@ public final class ClientShare implements ResourceShare {
         return admission.of(resource).newClaim(client, limits.maxOf(resource));
     }
 
-    /** Takes one unit; null if that exceeds the share. */
+    /** Acquires one unit, or returns null if that would exceed the share. */
     public @Nullable Lease tryTake(Resource resource) {
         FairShare.Claim claim = newClaim(resource);
         return claim.tryGrow(1) ? claim : null;
     }
 
     /**
-     * Takes one unit.
+     * Acquires one unit.
      *
-     * @throws Refusal 429 if the credential has its share, and 503 if others have used up its database's
+     * @throws Refusal 429 if the credential has used up its share, and 503 if other credentials have used up the
+     *     database's share
      */
     public Lease take(Resource resource) {
         return take(resource, 1);
     }
 
-    /** As {@link #take(Resource)}, for several units. */
+    /** Works like {@link #take(Resource)}, for several units. */
     public Lease take(Resource resource, long units) {
         FairShare.Claim claim = newClaim(resource);
         if (!tryGrow(claim, resource, units)) {
@@ -70,7 +71,7 @@ public final class ClientShare implements ResourceShare {
         return claim;
     }
 
-    /** As {@link #take(Resource)}, but waits for the unit until the deadline. */
+    /** Works like {@link #take(Resource)}, but waits for the unit until the deadline. */
     public Lease await(Resource resource, Deadline deadline) throws InterruptedException {
         FairShare.Claim claim = newClaim(resource);
         if (!tryGrow(claim, resource, 1) && !claim.awaitGrowth(1, deadline.remainingMs())) {
@@ -111,7 +112,7 @@ public final class ClientShare implements ResourceShare {
         }
     }
 
-    /** A request for a worker. */
+    /** A statement's claim on a worker thread. */
     public final class Worker implements Lease {
         private final FairShare.Claim running = newClaim(Resource.RUNNING_STATEMENTS);
         private final FairShare.Claim undurable = newClaim(Resource.WAITING_STATEMENTS);
@@ -121,9 +122,10 @@ public final class ClientShare implements ResourceShare {
         private Worker() {}
 
         /**
-         * Calls {@code start} once the statement may run: now, or in the thread that closes another worker.
+         * Calls {@code start} once the statement may run: immediately, or later on the thread that closes another
+         * worker.
          *
-         * @throws Refusal if too many statements wait
+         * @throws Refusal if too many statements are waiting
          */
         public void request(Runnable start) throws InterruptedException {
             starting = admission.processors.awaitStart(client);
@@ -149,14 +151,15 @@ public final class ClientShare implements ResourceShare {
             starting.close();
         }
 
-        /** The share for the statement that this worker runs. */
+        /** Returns the share for the statement that this worker runs. */
         public ClientShare share() {
             return new ClientShare(admission, client, database, this);
         }
 
         /**
-         * Counts the statement as waiting, if the share of those allows it, so that the next one can run. Otherwise an
-         * fsync, or a round trip to a cluster's log, could carry no more writes than may run at once.
+         * Moves the statement from the running to the waiting statements, if their share allows it, so that the next
+         * statement can run. Otherwise one fsync, or one round trip to a cluster's log, could carry only as many writes
+         * as may run concurrently.
          */
         private void awaitDurability() {
             if (undurable.tryGrow(1)) {
@@ -164,7 +167,7 @@ public final class ClientShare implements ResourceShare {
             }
         }
 
-        /** Stops waiting. Returns false if the statement was started. */
+        /** Stops waiting. Returns false if the statement has already started. */
         public boolean withdraw() {
             boolean wasWaiting = running.withdraw();
             waiting.close();
@@ -183,7 +186,10 @@ public final class ClientShare implements ResourceShare {
         return new Worker();
     }
 
-    /** Small bodies count for nothing. A large one that finds no memory waits for a moment, and is then refused. */
+    /**
+     * Returns the memory for a request's body. A small body is not counted. A large one waits briefly for memory, and
+     * is then rejected.
+     */
     public BodyMemory newBodyMemory() {
         return new BodyMemory() {
             private FairShare.@Nullable Claim claim;
@@ -218,9 +224,10 @@ public final class ClientShare implements ResourceShare {
     }
 
     /**
-     * Parses a body. If its values find no memory, it waits for a moment.
+     * Parses a body, and waits briefly if there is no memory for its values.
      *
-     * @throws Refusal 413 if the values need more than a lone credential gets, 429 or 503 if others hold the memory
+     * @throws Refusal 413 if the values need more than a single credential can get, 429 or 503 if other requests hold
+     *     the memory
      */
     public ParsedBody parse(Format format, byte[] body) {
         return new BodyParser(newClaim(Resource.PARSED_MEMORY), () -> refusal(Resource.PARSED_MEMORY))
@@ -228,9 +235,10 @@ public final class ClientShare implements ResourceShare {
     }
 
     /**
-     * A budget for an input that is read as a stream, which waits for a moment when others hold the memory.
+     * Returns a budget for an input that is read as a stream. The budget waits briefly when other requests hold the
+     * memory.
      *
-     * @param onRefused gets the 429 or 503 when it has waited in vain
+     * @param onRefused receives the 429 or 503 when that wait times out
      */
     public ParseBudget newParseBudget(String subject, Consumer<Failure> onRefused) {
         FairShare.Claim claim = newClaim(Resource.PARSED_MEMORY);
@@ -258,8 +266,8 @@ public final class ClientShare implements ResourceShare {
     /**
      * Counts a request against the rate limits.
      *
-     * @param isAdministration whether it must get through while others exhaust the limits. Only a tenant's own key
-     *     limits it then
+     * @param isAdministration whether the request must get through while other clients exhaust the limits. Only the
+     *     limit of a tenant's own key then applies
      * @throws Refusal 429
      */
     public void countRequest(boolean isAdministration) {
@@ -291,7 +299,7 @@ public final class ClientShare implements ResourceShare {
         return admission.processors.beginRead(client);
     }
 
-    /** As {@link #beginRead}, but waits among the long reads from the start. */
+    /** Works like {@link #beginRead}, but queues with the long reads from the start. */
     public Turn beginLongRead() {
         return admission.processors.beginLongRead(client);
     }

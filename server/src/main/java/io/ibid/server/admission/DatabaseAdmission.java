@@ -18,14 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What admission control keeps for one database: the operator's limits in force, and counts of what was rejected.
+ * The state of admission control for one database: the operator's current limits, and the counts of rejected requests.
  * Thread-safe.
  */
 public final class DatabaseAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmission.class);
     private static final String SECTION = "limits";
 
-    /** Measuring a database with many attachments takes at most a twentieth of one thread's time. */
+    /**
+     * The pause after a measurement, as a multiple of its duration. So measuring a database with many attachments takes
+     * at most a twentieth of one thread's time.
+     */
     private static final int REST_PER_MEASUREMENT = 19;
 
     final WriteTurns writeTurns;
@@ -39,7 +42,7 @@ public final class DatabaseAdmission {
     private final ReentrantLock changes = new ReentrantLock();
     private volatile InForce inForce = new InForce(DatabaseLimits.NONE, null, null);
 
-    /** A limiter is null without its rate. */
+    /** The limits with their rate limiters. A limiter is null if its rate is not set. */
     record InForce(
             DatabaseLimits limits,
             @Nullable RateLimiter requests,
@@ -115,7 +118,7 @@ public final class DatabaseAdmission {
         scheduleDiskCheck(REST_PER_MEASUREMENT * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
-    /** The requests that did not get this resource. */
+    /** Returns the counter of the requests that were denied this resource. */
     public LongAdder rejections(Resource resource) {
         return rejections.computeIfAbsent(resource, any -> new LongAdder());
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The limits that the operator has set for one database.
  *
- * @param fields as they are stored. An absent one has its default, and one of a later release is kept but ignored
+ * @param fields the limits as they are stored. An absent limit has its default, and a limit of a later release is kept
+ *     but ignored
  */
 public record DatabaseLimits(Value.Struct fields) {
     static final DatabaseLimits NONE = new DatabaseLimits(Value.Struct.EMPTY);
@@ -36,7 +37,7 @@ public record DatabaseLimits(Value.Struct fields) {
             KEY_RATE);
 
     /**
-     * These limits with the given ones replaced; null resets one.
+     * Returns these limits with the given changes. A null value resets a limit.
      *
      * @throws IbidException {@code validation/invalid}
      */
@@ -72,19 +73,19 @@ public record DatabaseLimits(Value.Struct fields) {
         return new IbidException(ErrorCode.VALIDATION, "cannot set the limits: " + cause);
     }
 
-    /** Every limit, with null for one that is not set. */
+    /** Returns every limit, with null for one that is not set. */
     public Value.Struct describe() {
         Value.Struct.Builder all = Value.Struct.builder();
         NAMES.forEach(name -> all.put(name, fields.indexOf(name) < 0 ? Value.NULL : fields.get(name)));
         return all.build();
     }
 
-    /** {@link DiskQuota#UNLIMITED} without a quota. */
+    /** Returns the disk quota, or {@link DiskQuota#UNLIMITED}. */
     public long diskBytes() {
         return number(DISK_BYTES, DiskQuota.UNLIMITED);
     }
 
-    /** The most that the database's credentials may hold together. */
+    /** Returns the most that the database's credentials may hold together. */
     long maxOf(Resource resource) {
         return switch (resource) {
             case STATEMENT_MEMORY -> number(STATEMENT_MEMORY_BYTES, Long.MAX_VALUE);
@@ -102,18 +103,18 @@ public record DatabaseLimits(Value.Struct fields) {
         };
     }
 
-    /** For restricted credentials. */
+    /** Returns how long a restricted credential may hold the write lock while other writers wait. */
     Limit writeLockMs() {
         return new Limit(RESTRICTED_WRITE_LOCK_MS, fields.get(WRITE_LOCK_MS) instanceof Value.Int(long ms) ? ms : null);
     }
 
-    /** Of all credentials together. */
+    /** Returns the rate limit of all credentials together. */
     @Nullable
     Rate requestRate() {
         return rate(fields.get(REQUEST_RATE));
     }
 
-    /** Of each credential, in place of the server's. */
+    /** Returns the rate limit of each credential, which replaces the server's. */
     @Nullable
     Rate keyRate() {
         return rate(fields.get(KEY_RATE));

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that serves tenants round-robin, the credentials of each tenant round-robin, and each credential in order.
- * Not thread-safe.
+ * A queue that serves tenants round-robin, the credentials of each tenant round-robin, and each credential's waiters in
+ * order. Not thread-safe.
  */
 final class FairQueue<T> {
     private final SequencedMap<String, SequencedMap<String, SequencedSet<T>>> tenants = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class FairQueue<T> {
         return credentials != null && credentials.containsKey(client.credential());
     }
 
-    /** Returns whether it was waiting. */
+    /** Removes a waiter, and returns whether it was in the queue. */
     boolean remove(Client client, T waiter) {
         return remove(client.tenant(), client.credential(), waiter);
     }
@@ -46,7 +46,7 @@ final class FairQueue<T> {
         return true;
     }
 
-    /** Removes the next waiter that is the first of its credential and eligible; null if there is none. */
+    /** Removes and returns the next waiter that is first in its credential's line and is eligible, or returns null. */
     @Nullable
     T poll(Predicate<T> isEligible) {
         for (Map.Entry<String, SequencedMap<String, SequencedSet<T>>> tenant : tenants.entrySet()) {

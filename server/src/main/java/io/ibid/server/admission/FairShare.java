@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
  *
  * <h2>The rule</h2>
  *
- * Nothing that was granted can be taken back, so a client must leave something free for those who come later. It gets
- * more only if afterwards
+ * A grant cannot be revoked, so a client must leave some capacity free for later clients. It gets more only if
+ * afterwards
  *
  * <pre>held by its credential + held by its database &lt;= alpha * free</pre>
  *
  * This is the dynamic threshold of Choudhury and Hahne ("Dynamic queue length thresholds for shared-memory packet
- * switches", 1998), on two levels. With an alpha of 2, a lone credential gets half of the capacity, and a lone database
- * two thirds. What a restricted credential holds counts five times, which leaves it a quarter.
+ * switches", 1998), on two levels. With an alpha of 2, a credential that is alone gets half of the capacity, and a
+ * database that is alone two thirds. A restricted credential's holdings count five times, which leaves it a quarter.
  *
  * <h2>Newcomers</h2>
  *
- * The first lease of a credential, or of a database, is left out of its term. Each database also has a small guaranteed
- * part, which is granted even beyond the capacity.
+ * The first lease of a credential, or of a database, is omitted from its term of the formula. Each database also has a
+ * small guaranteed part, which is granted even beyond the capacity.
  */
 final class FairShare {
     private static final int RESTRICTED_WEIGHT = 5;
@@ -36,7 +36,7 @@ final class FairShare {
     private final FairQueue<Claim> waiting = new FairQueue<>();
     private long used;
 
-    /** Exists while it holds anything. */
+    /** The holdings of one tenant. The entry exists only while the tenant holds something. */
     private static final class Tenant {
         final Map<String, Long> heldByCredential = new HashMap<>();
         long held;
@@ -48,7 +48,7 @@ final class FairShare {
         this.guaranteed = guaranteed;
     }
 
-    /** The capacity at which a lone unrestricted credential gets this amount. */
+    /** Returns the capacity at which an unrestricted credential gets this amount when it is alone. */
     static long capacityFor(int alpha, long loneAmount) {
         return Math.ceilDiv(loneAmount * (alpha + 2), alpha);
     }
@@ -67,7 +67,11 @@ final class FairShare {
         return holder == null ? 0 : holder.heldByCredential.getOrDefault(client.credential(), 0L);
     }
 
-    /** @param tenantMax the operator's limit for the client's database */
+    /**
+     * Returns an empty claim.
+     *
+     * @param tenantMax the operator's limit for the client's database
+     */
     Claim newClaim(Client client, long tenantMax) {
         return new Claim(client, tenantMax);
     }
@@ -85,7 +89,7 @@ final class FairShare {
         }
     }
 
-    /** Grants what the waiters can have now, and returns their callbacks, which must run outside the lock. */
+    /** Grants the waiting claims that now fit, and returns their callbacks, which must run outside the lock. */
     private List<Runnable> grantWaiters() {
         List<Runnable> granted = new ArrayList<>(0);
         for (Claim next = waiting.poll(Claim::isGrantable); next != null; next = waiting.poll(Claim::isGrantable)) {
@@ -95,14 +99,14 @@ final class FairShare {
         return granted;
     }
 
-    /** What one request holds. It begins empty. */
+    /** The amount that one request holds. It begins at zero. */
     final class Claim implements Lease {
         private final Client client;
         private final long tenantMax;
         private final int weight;
         private long held;
 
-        // While it waits.
+        // The amount for which this claim is waiting.
         private long wanted;
         private Runnable onGranted = () -> {};
 
@@ -118,7 +122,7 @@ final class FairShare {
             }
         }
 
-        /** How much more the rule allows. */
+        /** Returns how much more the rule allows this claim. */
         long available() {
             synchronized (FairShare.this) {
                 long ofTenant = heldBy(client.tenant());
@@ -133,12 +137,15 @@ final class FairShare {
             }
         }
 
-        /** A restricted credential cannot use up the limit of its database either. */
+        /**
+         * Returns one credential's part of the operator's limit. A restricted credential gets half, so that it cannot
+         * use up its database's limit.
+         */
         private long credentialMax() {
             return client.kind() == Client.Kind.RESTRICTED ? Math.ceilDiv(tenantMax, 2) : tenantMax;
         }
 
-        /** The most that several leases of this credential can hold together. */
+        /** Returns the most that several leases of this credential can hold together. */
         long loneAmount() {
             return Math.min(credentialMax(), alpha * capacity / (alpha + weight + 1));
         }
@@ -154,7 +161,7 @@ final class FairShare {
             }
         }
 
-        /** A new lease does not overtake the waiting ones of its credential. */
+        /** Grows if the share allows it. A new lease does not overtake the waiting leases of its credential. */
         boolean tryGrow(long amount) {
             synchronized (FairShare.this) {
                 if ((held == 0 && waiting.hasWaiter(client)) || amount > available()) {
@@ -172,7 +179,7 @@ final class FairShare {
             }
         }
 
-        /** Calls {@code granted} once it has grown: now, or in the thread that releases enough. */
+        /** Calls {@code granted} once the claim has grown: immediately, or later on the thread that releases enough. */
         void growLater(long amount, Runnable granted) {
             synchronized (FairShare.this) {
                 if (!tryGrow(amount)) {
@@ -185,7 +192,10 @@ final class FairShare {
             granted.run();
         }
 
-        /** Returns whether it has grown in time. An interrupt releases all that it holds. */
+        /**
+         * Waits until the claim has grown, and returns false after the timeout. An interrupt releases everything that
+         * the claim holds.
+         */
         boolean awaitGrowth(long amount, long timeoutMs) throws InterruptedException {
             CountDownLatch granted = new CountDownLatch(1);
             growLater(amount, granted::countDown);
@@ -198,7 +208,7 @@ final class FairShare {
             }
         }
 
-        /** Stops waiting. Returns false if it is too late, because the amount was granted. */
+        /** Stops waiting. Returns false if the amount has already been granted. */
         boolean withdraw() {
             boolean wasWaiting;
             synchronized (FairShare.this) {

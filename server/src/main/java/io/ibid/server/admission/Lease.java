@@ -2,7 +2,7 @@ package io.ibid.server.admission;
 
 /** A part of a {@link Resource} that a request holds. */
 public interface Lease extends AutoCloseable {
-    /** Gives it back. Idempotent; any thread. */
+    /** Releases the resource. Idempotent, and any thread may call it. */
     @Override
     void close();
 }

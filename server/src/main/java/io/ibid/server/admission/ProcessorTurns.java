@@ -11,29 +11,34 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the processors among long reads. A read runs freely for one time slice, which is enough for most. For each
- * further slice it waits in a {@link FairQueue}, so a database with thirty slow reads gets no more than its neighbour
- * with one.
+ * Shares the processors among long reads. A read runs freely for one time slice, which is enough for most reads. For
+ * each further slice it waits in a {@link FairQueue}, so a database with thirty slow reads gets no more time than a
+ * database with one.
  *
- * <p>While several credentials are active, slices are short, and one processor is left to short statements, writes and
- * sync. That alone does not keep those fast: the operating system often wakes one of their threads on the busy
- * processor, where it would wait for the rest of a slice. So beside the short statements of other credentials, a long
- * read also pauses briefly after each <em>burst</em>. Thread-safe.
+ * <p>While several credentials are active, slices are short, and one processor is reserved for short statements, writes
+ * and sync. That alone does not keep such work fast, because the operating system often wakes its thread on the busy
+ * processor, where it would wait for the rest of a slice. So while other credentials run short statements, a long read
+ * also pauses briefly after each <em>burst</em>. Thread-safe.
  */
 final class ProcessorTurns {
-    /** For so long after the statements of two credentials, the server counts as contended. */
+    /** The server counts as contended for this long after statements of two different credentials. */
     private static final long CONTENTION_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A read that has not come back from its slice for so long is blocked, and no longer counts as running. */
+    /**
+     * A read that has not returned from its slice for this long is considered blocked, and no longer counts as running.
+     */
     private static final long BLOCKED_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long BURST_NS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
-    /** The pause of a credential that has more long reads than processors, so that they would never leave one idle. */
+    /**
+     * The longer pause for a credential with more long reads than processors, which would otherwise never leave a
+     * processor idle.
+     */
     private static final long CROWDED_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    /** For so long after a short statement, the long reads of other credentials run in bursts. */
+    /** For this long after a short statement, the long reads of other credentials run in bursts. */
     private static final long BURSTS_AFTER_SHORT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private record Activity(Client client, long atNs) {
@@ -47,7 +52,7 @@ final class ProcessorTurns {
     private final FairQueue<Read> waiting = new FairQueue<>();
     private final List<Read> running = new ArrayList<>();
 
-    // A race between these only misjudges the contention for a moment.
+    // These fields need no lock: a race only makes the estimate of contention wrong for a moment.
     private volatile @Nullable Activity lastActivity;
     private volatile @Nullable Activity lastShortStatement;
     private volatile long contendedUntilNs = System.nanoTime();
@@ -57,7 +62,7 @@ final class ProcessorTurns {
         this.starts = new StartQueue(Math.max(1, processors - 1));
     }
 
-    /** See {@link StartQueue}. A lone credential does not wait. */
+    /** Waits in the {@link StartQueue} if the server is contended. */
     Lease awaitStart(Client client) throws InterruptedException {
         return isContended(onActivity(client)) ? starts.await(client) : () -> {};
     }
@@ -70,14 +75,14 @@ final class ProcessorTurns {
         return new Read(client, onActivity(client));
     }
 
-    /** For work that is known to be long, and so gets no free slice. */
+    /** Begins work that is known to be long, and therefore gets no free slice. */
     ResourceShare.Turn beginLongRead(Client client) {
         Read read = new Read(client, System.nanoTime());
         read.yieldProcessor();
         return read;
     }
 
-    /** Returns the time. */
+    /** Records a client's activity, and returns the current {@link System#nanoTime}. */
     private long onActivity(Client client) {
         long now = System.nanoTime();
         Activity last = lastActivity;
@@ -110,11 +115,11 @@ final class ProcessorTurns {
     }
 
     private enum Phase {
-        /** Has seen only a few rows. */
+        /** The read has seen only a few rows. */
         BEGUN,
         FIRST_SLICE,
         WAITING,
-        /** Its thread has yet to wake up. */
+        /** The read has been granted a slice, and its thread has yet to wake up. */
         GRANTED,
         LATER_SLICE,
         ENDED
@@ -168,8 +173,8 @@ final class ProcessorTurns {
         }
 
         /**
-         * A credential whose reads wait gets no free slice, or a flood of reads of one slice each would take all
-         * processors.
+         * Begins the free slice, unless other reads of the credential are waiting. Otherwise a flood of reads of one
+         * slice each would occupy all processors.
          */
         private void beginFirstSlice() {
             phase = Phase.FIRST_SLICE;
@@ -183,7 +188,8 @@ final class ProcessorTurns {
         }
 
         /**
-         * A burst is no shorter than the oversleeping before it, so that a read still advances where timers are coarse.
+         * Pauses if a burst has ended. The next burst is at least as long as the pause overslept, so that a read still
+         * advances where timers are coarse.
          */
         private void pauseAfterBurst(long now) {
             if (phase != Phase.LATER_SLICE || now - burstEndsNs < 0) {

@@ -5,11 +5,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** So many requests in so many seconds. All of them may come at once. */
+/** A number of requests in a number of seconds. All of them may arrive in one burst. */
 public record Rate(int requests, long seconds) {
     private static final Pattern TEXT = Pattern.compile("([1-9][0-9]{0,8})/([1-9][0-9]{0,3})?(s|m|min|h)");
 
-    /** Parses {@code 100/s}, {@code 600/m}, {@code 5/10s} or {@code 1000/h}; null for any other text. */
+    /** Parses {@code 100/s}, {@code 600/m}, {@code 5/10s} or {@code 1000/h}. Returns null for any other string. */
     public static @Nullable Rate parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {

@@ -11,22 +11,22 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request ids of one database's latest writes. When there are too many, an old one goes, or else the oldest of the
- * credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
+ * The request ids of one database's latest writes. When there are too many, an expired id is dropped, or else the
+ * oldest id of the credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
  */
 public final class RequestIds {
-    /** No client resends a request after so long. */
+    /** The age at which an id expires. No client resends a request after so long. */
     private static final long OLD_NS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * The arrival of each id, the oldest first. Ids are digests, so that a long one takes no more memory than a short
-     * one.
+     * When each id arrived, oldest first. Ids are stored as digests, so that a long id takes no more memory than a
+     * short one.
      */
     private final Map<String, SequencedMap<UUID, Long>> byCredential = new HashMap<>();
 
     private int count;
 
-    /** Returns whether the id is new. The caller calls {@link #trim} when its request has ended. */
+    /** Adds an id, and returns whether it is new. The caller calls {@link #trim} when its request has ended. */
     public synchronized boolean add(String credential, String id) {
         SequencedMap<UUID, Long> ids = byCredential.computeIfAbsent(credential, name -> new LinkedHashMap<>());
         boolean isNew = ids.putIfAbsent(digest(id), System.nanoTime()) == null;
@@ -36,7 +36,7 @@ public final class RequestIds {
         return isNew;
     }
 
-    /** The request has had no effect, so it may be repeated. */
+    /** Removes the id of a request that has had no effect, so that the request may be repeated. */
     public synchronized void remove(String credential, String id) {
         remove(credential, digest(id));
     }
@@ -51,7 +51,7 @@ public final class RequestIds {
         }
     }
 
-    /** Makes space for one id, if there are too many. */
+    /** Drops one id if there are too many. */
     public synchronized void trim() {
         if (!REMEMBERED_REQUEST_IDS.isExceededBy(count)) {
             return;

@@ -13,7 +13,7 @@ import io.ibid.server.threshold.ServerThreshold;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What requests hold for a while, and a {@link FairShare} divides. */
+/** A resource that requests hold for a while, and that a {@link FairShare} divides. */
 public enum Resource {
     CONNECTIONS("connections", 14, 1, null),
     RUNNING_STATEMENTS("running statements", 2, 1, HTTP_RUNNING_STATEMENTS),
@@ -35,7 +35,7 @@ public enum Resource {
 
     final int retrySeconds;
 
-    /** What a lone unrestricted credential gets; null if that depends on the machine. */
+    /** The amount that an unrestricted credential gets when it is alone, or null if that depends on the machine. */
     final @Nullable ServerThreshold threshold;
 
     Resource(String noun, int alpha, int retrySeconds, @Nullable ServerThreshold threshold) {
@@ -45,7 +45,7 @@ public enum Resource {
         this.retrySeconds = retrySeconds;
     }
 
-    /** The label in metrics. */
+    /** Returns the resource's label in metrics. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

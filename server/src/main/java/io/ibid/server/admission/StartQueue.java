@@ -3,13 +3,13 @@ package io.ibid.server.admission;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Holds a flood of short statements to its share. The schedulers of Java and of the operating system serve threads, not
- * clients, so a client with 200 connections would get 200 times the share of a client with one.
+ * Limits a flood of short statements to its client's share. The schedulers of Java and of the operating system serve
+ * threads, not clients, so a client with 200 connections would get 200 times the share of a client with one.
  *
- * <p>Only a few statements at a time may be on their way from a connection's thread to a worker, and the others wait in
- * a {@link FairQueue}. The way leads through both schedulers, so it slows down as their queues grow, and the backlog
- * gathers here instead. No statement holds a permit while it runs, so neither a slow one nor a slow disk delays the
- * others. The share of connections bounds the queue. Thread-safe.
+ * <p>Only a few statements at a time may be in transit from a connection's thread to a worker, and the others wait in a
+ * {@link FairQueue}. That handoff passes through both schedulers, so it slows down as their queues grow, and the
+ * backlog collects here instead. No statement holds a permit while it runs, so neither a slow statement nor a slow disk
+ * delays the others. The share of connections bounds the queue. Thread-safe.
  */
 final class StartQueue {
     private final FairQueue<Permit> waiting = new FairQueue<>();
@@ -19,7 +19,7 @@ final class StartQueue {
         this.free = permits;
     }
 
-    /** Waits for a permit, which any thread may close, also repeatedly. */
+    /** Waits for a permit. Any thread may close the permit, and closing it twice does no harm. */
     Lease await(Client client) throws InterruptedException {
         Permit permit = new Permit(client);
         synchronized (this) {

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * One token bucket for each client, stored as the time at which it is full again (the generic cell rate algorithm).
- * When there are too many clients, the one that has been quiet for longest is discarded, which refills its bucket.
+ * One token bucket for each client, stored as the time at which the bucket is full again (the generic cell rate
+ * algorithm). When there are too many clients, the least recently seen one is discarded, which refills its bucket.
  * Thread-safe.
  */
 final class TokenBuckets {

@@ -17,9 +17,9 @@ import java.util.function.BooleanSupplier;
  * Thread-safe.
  *
  * <ul>
- *   <li>A credential has one write at a time in the lock's queue, so another writer waits for at most one of them.
- *   <li>A write is cancelled if it has held the lock beyond a limit and another one waits.
- *   <li>After a long write that others have waited for, the credential pauses for three times as long.
+ * <li>A credential has one write at a time in the lock's queue, so another writer waits for at most one of its writes.
+ * <li>A write is cancelled if it has held the lock beyond a limit while another write is waiting.
+ * <li>After a long write that others have waited for, the credential pauses for three times as long.
  * </ul>
  */
 final class WriteTurns {
@@ -31,7 +31,7 @@ final class WriteTurns {
 
     private final BooleanSupplier isContended;
 
-    /** Of the credentials that write or pause. Guarded by this. */
+    /** The gates of the credentials that are writing or pausing. Guarded by this. */
     private final Map<String, Gate> gates = new HashMap<>();
 
     private static final class Gate {
@@ -48,7 +48,11 @@ final class WriteTurns {
         }
     }
 
-    /** @param isContended whether a write waits for the lock */
+    /**
+     * Creates the gates of one database.
+     *
+     * @param isContended whether a write is waiting for the lock
+     */
     WriteTurns(BooleanSupplier isContended) {
         this.isContended = isContended;
     }

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Serves and receives the contents of attachments, as streams. Runs in the connection's thread. */
+/** Sends and receives the data of attachments, as streams. Runs on the connection's thread. */
 public final class AttachmentHandler {
     private static final String BYTES = "application/octet-stream";
     private static final String FORM = "multipart/form-data";
@@ -42,17 +42,18 @@ public final class AttachmentHandler {
 
     // ---- downloads
 
-    /** Sends a content, or the range of it that the request names. */
+    /** Sends a blob, or the range of it that the request names. */
     public void send(Exchange exchange) throws InterruptedException {
         try (Lease place = awaitPlace(exchange);
                 HeldContent content = find(exchange)) {
-            // The id is a hash of the content, which makes it a strong validator.
+            // The id is a hash of the data, which makes it a strong validator.
             String etag = "\"" + content.id() + "\"";
             ByteRange range = requestedRange(exchange, etag, content.length());
             boolean isCached = Objects.requireNonNullElse(exchange.header(HeaderNames.IF_NONE_MATCH), "")
                     .contains(etag);
             ByteRange sent = range == null ? new ByteRange(0, content.length()) : range;
-            // Read before the response begins, so that damage or a failing object store gets its status.
+            // Read the first piece before the response begins, so that damage or a failing object store is reported in
+            // the status.
             byte[] first = isCached || exchange.isHead() ? new byte[0] : piece(content, sent.start(), sent);
             ServerResponseHeaders headers = exchange.response().headers();
             headers.set(HeaderNames.ETAG, etag);
@@ -72,7 +73,7 @@ public final class AttachmentHandler {
         }
     }
 
-    /** A content that the key may not read looks like one that is not here. */
+    /** Finds the requested blob. One that the key may not read is reported as not found. */
     private HeldContent find(Exchange exchange) {
         exchange.principal().requireValid(); // the request may have waited
         String id = exchange.parameter("id");
@@ -88,8 +89,8 @@ public final class AttachmentHandler {
     }
 
     /**
-     * Null for the whole content. Ranges apply to GET only, and only if {@code If-Range} is absent or names this
-     * content.
+     * Returns the requested range, or null for the whole blob. Ranges apply only to GET, and only if {@code If-Range}
+     * is absent or names this blob.
      */
     private static @Nullable ByteRange requestedRange(Exchange exchange, String etag, long length) {
         String range = exchange.header(HeaderNames.RANGE);
@@ -123,9 +124,7 @@ public final class AttachmentHandler {
 
     // ---- uploads
 
-    /**
-     * Stores the field {@code file} of a form, or a body of bare bytes, and responds with the content's id and length.
-     */
+    /** Stores the field {@code file} of a form, or a body of raw bytes, and responds with the blob's id and length. */
     public void receive(Exchange exchange) throws InterruptedException {
         String contentType = Objects.requireNonNullElse(exchange.header(HeaderNames.CONTENT_TYPE), BYTES);
         boolean isForm = isForm(contentType);

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a content that a {@code Range} header asks for (RFC 9110, section 14).
+ * The part of a blob that a {@code Range} header requests (RFC 9110, section 14).
  *
  * @param end exclusive
  */
@@ -16,10 +16,10 @@ record ByteRange(long start, long end) {
     private static final Pattern SINGLE = Pattern.compile("(?i)bytes= *([0-9]*)-([0-9]*)");
 
     /**
-     * Returns null if the whole content is to be sent: the header is malformed, names another unit, or has several
-     * ranges.
+     * Parses the header. Returns null if the whole blob is to be sent, because the header is malformed, names another
+     * unit, or has several ranges.
      *
-     * @throws Refusal 416 if the range has no byte of the content
+     * @throws Refusal 416 if the range selects no byte of the blob
      */
     static @Nullable ByteRange of(String header, long length) {
         Matcher range = SINGLE.matcher(header.strip());
@@ -55,7 +55,7 @@ record ByteRange(long start, long end) {
         return new ByteRange(start, end);
     }
 
-    /** The value of {@code Content-Range}. */
+    /** Returns the value of {@code Content-Range}. */
     String header(long length) {
         return "bytes " + start + "-" + (end - 1) + "/" + length;
     }

@@ -13,9 +13,9 @@ import io.ibid.server.routing.Principal;
 import java.util.function.BooleanSupplier;
 
 /**
- * How one request wants its statements run and answered.
+ * The settings with which one request's statements run and its response is encoded.
  *
- * @param cancelled true when nobody waits for the answer any more
+ * @param cancelled true once the client no longer waits for the response
  */
 record Job(
         ServedDatabase database,
@@ -33,22 +33,22 @@ record Job(
         return share.parse(bodyFormat, body);
     }
 
-    /** The terms of a statement that begins now. */
+    /** Returns the terms for a statement that begins now. */
     ServedDatabase.Terms terms() {
         return new ServedDatabase.Terms(strict, Math.max(1, deadline.remainingMs()), cancelled, principal, share);
     }
 
-    /** This job with another end. */
+    /** Returns this job with another deadline and another test for cancellation. */
     Job until(Deadline otherDeadline, BooleanSupplier otherCancelled) {
         return new Job(database, principal, share, strict, bodyFormat, format, limits, otherDeadline, otherCancelled);
     }
 
-    /** A buffer for the rows of an answer. The caller closes it. */
+    /** Returns a buffer for the rows of a response. The caller closes it. */
     Spool newSpool() {
         return database.newSpool();
     }
 
-    /** Throws if the deadline has passed, the client has left or its credential has ended. */
+    /** Throws if the deadline has passed, the client has disconnected, or its credential is no longer valid. */
     void check() {
         principal.requireValid();
         if (deadline.hasPassed()) {

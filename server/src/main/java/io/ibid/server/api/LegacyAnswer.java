@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a legacy route: an object, whose last member may be a spooled list.
+ * The response of a legacy route: an object whose last member may be a spooled list.
  *
- * @param members all but the list
+ * @param members all members except the list
  */
 record LegacyAnswer(
         int status,

@@ -14,7 +14,11 @@ import java.util.TreeMap;
 sealed interface LegacyCommand {
     String collection();
 
-    /** @param document without {@code _id} to have one generated */
+    /**
+     * Inserts or updates one document.
+     *
+     * @param document if it has no {@code _id}, one is generated
+     */
     record Upsert(String collection, Value.Struct document, SortedMap<Path, FieldType> types)
             implements LegacyCommand {}
 
@@ -127,7 +131,10 @@ sealed interface LegacyCommand {
         throw change.invalid("value", "must be a number");
     }
 
-    /** The response of an upload has no metadata, and is accepted as it is. */
+    /**
+     * Returns the attachment token of a change. The response of an upload, which has no metadata, is accepted as a
+     * token too.
+     */
     private static Value token(LegacyFields change) {
         LegacyFields given = change.object("value");
         Value token = given.has("metadata")

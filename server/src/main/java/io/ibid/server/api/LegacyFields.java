@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /**
  * An object in the body of a legacy request. A null field counts as absent, and unknown fields are ignored.
  *
- * @param prefix leads to the object in errors, such as {@code commands[0].}; empty for the body
+ * @param prefix the object's path in error messages, such as {@code commands[0].}; empty for the body
  */
 record LegacyFields(Value.Struct fields, String prefix) {
     static LegacyFields ofBody(Value body) {
@@ -24,7 +24,7 @@ record LegacyFields(Value.Struct fields, String prefix) {
         return !(fields.get(name) instanceof Value.Missing || fields.get(name) instanceof Value.Null);
     }
 
-    /** A required field of any type, which may be null. */
+    /** Returns a required field of any type. Its value may be null. */
     Value value(String name) {
         if (fields.get(name) instanceof Value.Missing) {
             throw invalid(name, "is missing");
@@ -39,7 +39,7 @@ record LegacyFields(Value.Struct fields, String prefix) {
         throw invalid(name, "must be a string that is not empty");
     }
 
-    /** A required field that is one of these strings. */
+    /** Returns a required field that must be one of these strings. */
     String choice(String name, String... allowed) {
         if (value(name) instanceof Value.Text(String text) && List.of(allowed).contains(text)) {
             return text;
@@ -47,7 +47,7 @@ record LegacyFields(Value.Struct fields, String prefix) {
         throw invalid(name, "must be one of " + String.join(", ", allowed));
     }
 
-    /** False if absent. */
+    /** Returns a boolean field, or false if it is absent. */
     boolean flag(String name) {
         if (has(name) && !(fields.get(name) instanceof Value.Bool)) {
             throw invalid(name, "must be true or false");
@@ -85,7 +85,7 @@ record LegacyFields(Value.Struct fields, String prefix) {
         throw invalid(name, "must be an array of objects");
     }
 
-    /** The documents that {@code collection}, {@code query} and {@code args} select. */
+    /** Returns the documents that {@code collection}, {@code query} and {@code args} select. */
     LegacySelection selection() {
         String collection = text("collection");
         if (!has("query")) {

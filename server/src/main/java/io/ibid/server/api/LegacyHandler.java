@@ -58,19 +58,19 @@ public final class LegacyHandler {
         });
     }
 
-    /** The error body of the routes that read. */
+    /** Sends an error in the format of the routes that read. */
     public static void sendError(Exchange exchange, Failure failure) {
         exchange.send(LegacyAnswer.failed(failure), exchange.responseFormat());
     }
 
-    /** The error body of {@code write}. */
+    /** Sends an error in the format of {@code write}. */
     public static void sendWriteError(Exchange exchange, Failure failure) {
         boolean isAuthenticated =
                 exchange.principal().role() != Role.NONE && exchange.principal().isValid();
         sendError(exchange, isAuthenticated ? forbidden(failure) : failure);
     }
 
-    /** Only {@code write} answers 403 to a valid credential that lacks a right. */
+    /** Turns 401 into 403. Only {@code write} responds with 403 to a valid credential that lacks a right. */
     private static Failure forbidden(Failure failure) {
         return failure.status() == 401 ? new Failure(403, failure.code(), failure.description()) : failure;
     }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One request to {@code find}, {@code findbyid} or {@code count}. Runs in a thread of the pool. */
+/** One request to {@code find}, {@code findbyid} or {@code count}. Runs on a thread of the pool. */
 record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
     private static final int DEFAULT_LIMIT = 1_000;
 
@@ -53,7 +53,10 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
         }
     }
 
-    /** {@code fields} is null if there is no such document, or it is not readable. */
+    /**
+     * Finds one document. The response's {@code fields} is null if there is no such document, or the credential may not
+     * read it.
+     */
     Answer findById(LegacyFields body) {
         LegacySelection selection = LegacySelection.of(body.text("collection"), body.value("id"));
         Function<ResultRow, Value> fields = serialization(body);
@@ -91,7 +94,7 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
         return row -> withTypes ? new TypedDocument(row).withTypes() : TypedDocument.withoutId(row.value());
     }
 
-    /** What {@code describe} tells of the output of EXPLAIN. */
+    /** Summarizes the output of EXPLAIN for the option {@code describe}. */
     private static Value details(Value.Struct plan) {
         Value path = firstSearchedKey(plan);
         return path == null
@@ -99,9 +102,7 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
                 : Value.Struct.of(Map.of("index_scan", Value.Struct.of(Map.of("path", path))));
     }
 
-    /**
-     * The path of the first index key or {@code _id} by which a part of a plan finds documents; null if there is none.
-     */
+    /** Returns the path of the first index key or {@code _id} by which a part of a plan finds documents, or null. */
     private static @Nullable Value firstSearchedKey(Value part) {
         List<Value> children = List.of();
         if (part instanceof Value.Array array) {

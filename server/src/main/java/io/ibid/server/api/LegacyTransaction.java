@@ -28,8 +28,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Runs the commands of one request to the legacy route {@code write}, all or none. An update or a removal skips the
- * documents that the credential may read but not write, and counts them. Runs in a thread of the pool.
+ * Runs the commands of one request to the legacy route {@code write}, atomically. An update or a removal skips the
+ * documents that the credential may read but not write, and counts them. Runs on a thread of the pool.
  */
 record LegacyTransaction(TransactionScope scope, Job job) {
     private static final TransactionOptions OPTIONS = new TransactionOptions(false, "store/write");
@@ -46,7 +46,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
                 committed.commitId(), Value.Struct.of(Map.of("results", new Value.Array(results))), null);
     }
 
-    /** The whole transaction is one turn at the write lock. */
+    /** Runs the commands in one transaction. Admission control counts the whole transaction as one write. */
     private static Committed<List<Value.Struct>> commit(List<LegacyCommand> commands, OpenDatabase database, Job job) {
         try (ResourceShare.Turn turn = job.share().beginWrite()) {
             do {
@@ -67,7 +67,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         }
     }
 
-    /** Returns the command's result without its transaction id. */
+    /** Runs one command, and returns its result without the transaction id. */
     private Value.Struct run(LegacyCommand command) {
         String collection = command.collection();
         if (!writable().coversSome(collection)) {
@@ -98,7 +98,9 @@ record LegacyTransaction(TransactionScope scope, Job job) {
     }
 
     private record Counts(long written, long denied) {
-        /** Any other failure fails the request, so the counts of errors are always 0. */
+        /**
+         * Builds a command's result. Any other failure fails the whole request, so the counts of errors are always 0.
+         */
         Value.Struct.Builder result(String method, String writtenAs) {
             return Value.Struct.builder()
                     .put("method", Value.of(method))
@@ -165,8 +167,8 @@ record LegacyTransaction(TransactionScope scope, Job job) {
     }
 
     /**
-     * The field that a change writes. It is shorter than the steps if they lead into an array or a register, which is
-     * written whole.
+     * Returns the field that a change writes. Its path is shorter than the steps if they lead into an array or a
+     * register, which is written as a whole.
      */
     private static Path field(List<Value> steps, TypedDocument document) {
         Path field = Path.ROOT;
@@ -183,7 +185,10 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         return document.get(field) instanceof Value.Struct && document.type(field) == FieldType.REGISTER;
     }
 
-    /** An object stays a register where it was one, so that statements in strict mode still see it. */
+    /**
+     * Returns the type with which a value is written. An object stays a register if it was one, so that statements in
+     * strict mode still see it.
+     */
     private static FieldType typeOf(Value value, TypedDocument document, Path field) {
         if (AttachmentToken.is(value)) {
             return FieldType.ATTACHMENT;
@@ -193,7 +198,10 @@ record LegacyTransaction(TransactionScope scope, Job job) {
                 : FieldType.REGISTER;
     }
 
-    /** {@code holder}, which the first {@code depth} steps lead to, with the change's value at the remaining steps. */
+    /**
+     * Returns a copy of {@code holder} that has the change's value at the remaining steps. The first {@code depth}
+     * steps lead to {@code holder}.
+     */
     private static Value replaced(Value holder, int depth, Change change, Value id) {
         if (depth == change.steps().size()) {
             return change.value();
@@ -231,14 +239,17 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         }
     }
 
-    /** Returns the ids of the written documents. */
+    /** Runs a mutation, and returns the ids of the written documents. */
     private List<Value> write(String statement, Value.Struct arguments) {
         try (Result result = execute(statement, arguments)) {
             return result.mutatedIds();
         }
     }
 
-    /** A short statement never checks its deadline, and a request can have many of them. */
+    /**
+     * Checks the deadline before each statement, because a short statement never checks it, and a request can have
+     * many.
+     */
     private Result execute(String statement, Value.Struct arguments) {
         job.check();
         return scope.execute(statement, arguments, job.terms().options());

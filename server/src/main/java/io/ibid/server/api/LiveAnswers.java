@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one live query. The observer's thread encodes a result, and the connection's thread takes it. The
- * observer delivers no further result before {@link #requestNext}, so a slow client holds one spooled answer and then
+ * The responses of one live query. The observer's thread encodes a result, and the connection's thread takes it. The
+ * observer delivers no further result before {@link #requestNext}, so a slow client holds one spooled response and then
  * gets the newest result.
  */
 final class LiveAnswers implements AutoCloseable {
@@ -34,7 +34,7 @@ final class LiveAnswers implements AutoCloseable {
 
     private final OpenDatabase database;
     private final StatementRunner runner;
-    /** Holds at most one result, or one failure. An empty element only ends a {@link #poll}. */
+    /** Holds at most one result, or one failure. An empty element only wakes a {@link #poll}. */
     private final BlockingQueue<Optional<Answer>> ready = new LinkedBlockingQueue<>();
 
     private @Nullable ParsedBody requestBody;
@@ -47,7 +47,7 @@ final class LiveAnswers implements AutoCloseable {
         this.runner = runner;
     }
 
-    /** Starts the observer, and returns its first answer or the failure. Runs in a thread of the pool. */
+    /** Starts the observer, and returns its first response or the failure. Runs on a thread of the pool. */
     Answer start(byte[] body, Job job) {
         ExecuteRequest request = null;
         try {
@@ -73,7 +73,7 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    /** The request's job with a new deadline. It is cancelled when the stream ends. */
+    /** Returns the request's job with a new deadline. The job is cancelled when the stream ends. */
     private Job renewed(Job job) {
         return job.until(Deadline.ofRequest(job.limits()), () -> closed);
     }
@@ -88,7 +88,7 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    /** The observer keeps the arguments, so they count until the stream ends. */
+    /** Keeps the parsed body until the stream ends, because the observer keeps its arguments in memory. */
     private synchronized Value adopt(ParsedBody parsed) {
         requestBody = parsed;
         if (closed) {
@@ -112,7 +112,7 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    /** Makes the failure the last answer. */
+    /** Ends the stream, with the failure as its last response. */
     private synchronized void fail(Throwable cause) {
         if (!closed) {
             closed = true;
@@ -120,21 +120,21 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    /** The next answer, which the caller closes; null if there is none in time. */
+    /** Returns the next response, which the caller closes, or null after the timeout. */
     @Nullable
     Answer poll(long timeoutMs) throws InterruptedException {
         Optional<Answer> answer = ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
         return answer == null ? null : answer.orElse(null);
     }
 
-    /** Makes the current or the next {@link #poll} return at once. */
+    /** Makes the current or the next {@link #poll} return immediately. */
     void wake() {
         if (ready.isEmpty()) {
             ready.add(Optional.empty());
         }
     }
 
-    /** Called when an answer has been sent. */
+    /** Lets the observer deliver its next result. Call it when a response has been sent. */
     void requestNext() {
         next.run();
     }
@@ -153,7 +153,7 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    /** The observer makes one call at a time. */
+    /** Encodes the observer's results. The observer makes one call at a time. */
     private final class Encoder implements Observer.Listener {
         private final Job job;
         private byte[] lastDigest = {};

@@ -16,8 +16,8 @@ import org.apache.james.mime4j.stream.RawFieldParser;
 import org.apache.james.mime4j.stream.RecursionMode;
 
 /**
- * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. It ends only when
- * the rest of the body has proved valid, so the file of a truncated form is never stored. A bad form throws a
+ * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. The stream ends
+ * only when the rest of the body has proved valid, so the file of a truncated form is never stored. A bad form throws a
  * {@link Refusal} with the status 400.
  */
 final class MultipartFile extends BlockInputStream {
@@ -44,7 +44,7 @@ final class MultipartFile extends BlockInputStream {
         file = form.getDecodedInputStream();
     }
 
-    /** Whether there is another field named {@code file}. */
+    /** Advances to the next field named {@code file}, and returns false if there is none. */
     private boolean skipToFile() throws IOException {
         try {
             boolean isFile = false;

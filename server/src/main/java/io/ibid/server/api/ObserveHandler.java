@@ -24,8 +24,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the results of a live query as server-sent events, in the connection's thread. An open stream takes no thread
- * of the pool.
+ * Streams the results of a live query as server-sent events, on the connection's thread. An open stream occupies no
+ * thread of the pool.
  */
 public final class ObserveHandler implements AutoCloseable {
     /** How often the clients, credentials and databases of the streams are checked. */
@@ -33,12 +33,12 @@ public final class ObserveHandler implements AutoCloseable {
 
     private final StatementRequests requests;
 
-    /** Streams hold it shared, so that {@link #close} can wait for them. */
+    /** Each stream holds this lock in shared mode, so that {@link #close} can wait for all streams. */
     private final StampedLock open = new StampedLock();
 
     /**
-     * Whether each stream must end. One thread checks them all, since a timer in each of a thousand idle streams delays
-     * other requests.
+     * For each stream, the test of whether it must end. One thread runs all tests, since a timer in each of a thousand
+     * idle streams would delay other requests.
      */
     private final Map<LiveAnswers, BooleanSupplier> streams = new ConcurrentHashMap<>();
 
@@ -97,7 +97,7 @@ public final class ObserveHandler implements AutoCloseable {
         }
     }
 
-    /** Sends answers until one of them is an error. */
+    /** Sends responses until one of them is an error. */
     private void stream(Answer first, LiveAnswers answers, Exchange exchange) throws InterruptedException {
         EventStream events = new EventStream(exchange.response());
         Answer answer = first;

@@ -21,7 +21,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 public final class OpenApiHandler {
     private static final String RESOURCE = "openapi.yaml";
 
-    /** Converted at the first request, so that it does not delay the start. */
+    /** Holds the JSON, which is converted at the first request so that it does not delay the start. */
     private static final class Document {
         static final byte[] JSON = json(read()).getBytes(StandardCharsets.UTF_8);
     }
@@ -44,7 +44,7 @@ public final class OpenApiHandler {
         }
     }
 
-    /** Keeps the order of the members, which a {@link Value} would sort. */
+    /** Writes YAML nodes as JSON. Unlike {@link Value}, this keeps the order of the members. */
     private static String json(@Nullable Object node) {
         return switch (node) {
             case Map<?, ?> object ->

@@ -41,8 +41,8 @@ public final class PresenceHandler {
     }
 
     /**
-     * The rows of {@code system:peers}. The devices that form a mesh are shown as in the graph, but without their links
-     * to this server.
+     * Returns the rows of {@code system:peers}. The devices that form a mesh are shown as in the graph, but without
+     * their links to this server.
      */
     private static List<Peer> devices(OpenDatabase database, PresenceGraph mesh) {
         Function<PeerKey, Value.Struct> identityMetadata = database.sync().identityMetadata();

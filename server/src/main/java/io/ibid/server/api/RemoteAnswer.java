@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What devices have answered, always as JSON: {@code
+ * The devices' responses to a remote query, always as JSON: {@code
  * {"result":[{"peer":…,"items":[…],"warnings":[…],"totalWarningsCount":…,"elapsedMilliseconds":…,"error":{…}}],"error":{…}}}.
  */
 record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements Answer {
 
-    /** Encodes what has come; a device that cannot be understood has an error of its own. */
+    /** Encodes the responses that have arrived. A response that cannot be decoded becomes that device's error. */
     static RemoteAnswer of(List<PeerResponse> answers, Spool out, ParseBudget budget) {
         String separator = "";
         for (PeerResponse answer : answers) {
@@ -37,7 +37,7 @@ record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements 
         return new RemoteAnswer(null, out);
     }
 
-    /** Writes the rows, and gives what there is to say about them. */
+    /** Writes one device's rows, and returns the remaining members of its result: the warnings and the error. */
     private static Value.Struct.Builder items(RemoteResponse reply, Spool out, ParseBudget budget) {
         return switch (reply) {
             case RemoteResponse.Failed(String code, String description) -> failed(code, description);

@@ -20,8 +20,8 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 
 /**
- * Asks the devices that are connected here, and waits for their answers in the connection's own thread: they take none
- * of those that run statements.
+ * Sends a remote query to the connected devices. It waits for their responses on the connection's own thread, so that
+ * it occupies no thread of the statement pool.
  */
 public final class RemoteHandler {
 
@@ -44,7 +44,7 @@ public final class RemoteHandler {
         }
     }
 
-    /** The error body of this route. */
+    /** Sends an error in this route's format. */
     public static void sendError(Exchange exchange, Failure failure) {
         exchange.send(new RemoteAnswer(failure, null), Format.JSON);
     }
@@ -82,7 +82,7 @@ public final class RemoteHandler {
                 }
             }
             Spool rows = database.newSpool();
-            // A refusal becomes the error of one device's response.
+            // A lack of memory becomes the error of one device's response.
             try (ParseBudget budget = exchange.share().newParseBudget("one row", refusal -> {})) {
                 return RemoteAnswer.of(call.responses(), rows, budget);
             } catch (Throwable e) {

@@ -22,13 +22,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the HTTP handlers need of a database: one small interface, so that they can be tested without one. */
+/**
+ * The part of a database that the HTTP handlers need. The interface is small, so that they can be tested without a
+ * database.
+ */
 public interface ServedDatabase {
 
-    /** Where disposable files may go. */
+    /** Returns the folder for temporary files. */
     Path scratchDirectory();
 
-    /** Whether those files must be encrypted. */
+    /** Returns whether temporary files must be encrypted. */
     boolean isEncrypted();
 
     default Spool newSpool() {
@@ -36,37 +39,40 @@ public interface ServedDatabase {
     }
 
     /**
-     * Runs one statement in the calling thread, which is a platform thread.
+     * Runs one statement on the calling thread, which is a platform thread.
      *
-     * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement or the store
+     * @throws io.ibid.core.error.IbidException for any error in the statement or the store
      */
     Outcome execute(String statement, Value.Struct arguments, Terms terms);
 
     /**
-     * Asks the devices that are connected with a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
+     * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...} to the connected devices.
      *
-     * @param isTooLarge whether so many bytes are beyond the limit for all responses together
-     * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement
+     * @param isTooLarge whether a number of bytes exceeds the limit for all responses together
+     * @throws io.ibid.core.error.IbidException for any error in the statement
      */
     RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge);
 
-    /** The kind of a statement, {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
+    /** Returns the kind of a statement, or {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
     QueryType typeOf(String statement);
 
-    /** The content of an attachment, if all of it is here and the reader may have it. */
+    /** Returns an attachment's blob, if it is complete on this server and the reader may read it. */
     Optional<HeldContent> attachment(AttachmentId id, Permissions reader);
 
-    /** Stores the rest of the stream as the content of an attachment. */
+    /** Stores the rest of the stream as an attachment's blob. */
     HeldContent addAttachment(InputStream content, Permissions uploader);
 
-    /** Waits until the commit is published here; false when that did not happen in time. */
+    /** Waits until the commit is published on this server. Returns false after the timeout. */
     boolean awaitCommit(long commitId, long timeoutMs) throws InterruptedException;
 
     /**
+     * The conditions under which a statement runs.
+     *
      * @param strict whether undeclared fields are registers
-     * @param timeoutMs after which a running statement gives up, greater than 0
-     * @param cancelled asked now and then; true when nobody waits for the answer any more
-     * @param principal on whose behalf the statement runs. The statement is cancelled when its credential ends
+     * @param timeoutMs the time after which a running statement fails; greater than 0
+     * @param cancelled polled while the statement runs; true once the client no longer waits for the response
+     * @param principal on whose behalf the statement runs. The statement is cancelled when this credential expires or
+     *     is revoked
      */
     record Terms(boolean strict, long timeoutMs, BooleanSupplier cancelled, Principal principal, ResourceShare share) {
         ExecuteOptions options() {
@@ -80,20 +86,20 @@ public interface ServedDatabase {
         }
     }
 
-    /** An executed statement; closing it lets its snapshot go. */
+    /** An executed statement. Closing it releases its snapshot. */
     interface Outcome extends AutoCloseable {
         QueryType type();
 
-        /** The next row, made while it is asked for; null after the last one. */
+        /** Computes the next row, or returns null after the last one. */
         @Nullable
         Row next();
 
         List<Value> mutatedIds();
 
-        /** The commit of a mutation, or the commit at which a read ran. */
+        /** Returns the commit of a mutation, or the commit at which a read ran. */
         long commitId();
 
-        /** The first few warnings; complete after the last row. */
+        /** Returns the first few warnings. The list is complete after the last row. */
         List<Warning> warnings();
 
         long totalWarnings();

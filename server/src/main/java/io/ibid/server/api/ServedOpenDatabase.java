@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** An open database as the handlers see it. */
+/** Adapts an open database to the handlers. */
 public final class ServedOpenDatabase implements ServedDatabase {
     private final OpenDatabase database;
 

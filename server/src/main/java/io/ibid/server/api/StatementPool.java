@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The platform threads that run statements. Admission control decides which statements run and which wait, and so
- * bounds the threads. They are made as needed and end after a minute without work.
+ * bounds the number of threads. Threads are created as needed, and end after a minute without work.
  */
 public final class StatementPool implements AutoCloseable {
-    /** In a thread of the pool whose task is ending: the task that it runs next, which spares waking another thread. */
+    /**
+     * Set on a thread of the pool while its task is ending. It receives the thread's next task, which saves waking
+     * another thread.
+     */
     private static final ThreadLocal<@Nullable Queue<Task>> NEXT = new ThreadLocal<>();
 
     private final ExecutorService threads;
@@ -40,21 +43,21 @@ public final class StatementPool implements AutoCloseable {
         threads = Executors.newCachedThreadPool(StatementThread.factory(name + "-statement-"));
     }
 
-    /** What a task asks about its request. */
+    /** A task's view of its request. */
     public interface Interest {
-        /** Whether nobody wants the answer any more. */
+        /** Returns whether the response is no longer wanted. */
         boolean isGone();
 
         ClientShare share();
     }
 
     /**
-     * Runs the work on a thread of the pool and waits for it. Work that has begun is waited for until it ends, as only
-     * it knows whether something was written; it is asked to end when the connection breaks.
+     * Runs the work on a thread of the pool, and waits for it. Once the work has begun, this method waits until it
+     * ends, because only the work knows whether something was written. A broken connection cancels it.
      *
-     * @throws Refusal 429 or 503 when too many wait, 408 when the deadline passes before the work begins, 401 when the
-     *     credential ends before
-     * @throws ClientGoneException when the client left
+     * @throws Refusal 429 or 503 if too many statements are waiting, 408 if the deadline passes before the work begins,
+     *     401 if the credential becomes invalid before the work begins
+     * @throws ClientGoneException if the client has disconnected
      */
     public Answer run(Exchange exchange, Deadline deadline, Function<Interest, Answer> work)
             throws InterruptedException {
@@ -137,7 +140,7 @@ public final class StatementPool implements AutoCloseable {
             this.work = work;
         }
 
-        /** The worker is free before the client has its answer, and can send the next request. */
+        /** Runs the work, and frees the worker before the client gets its response and can send the next request. */
         void run(Queue<Task> next) {
             try {
                 Answer result;
@@ -154,7 +157,8 @@ public final class StatementPool implements AutoCloseable {
         }
 
         /**
-         * Only now may this thread be given a task. One that starts while the work still runs would wait for its fsync.
+         * Frees the worker, and lets this thread take over the task that starts as a result. It must not accept a task
+         * earlier, because that task would wait for the current work's fsync.
          */
         private void closeWorker(Queue<Task> next) {
             NEXT.set(next);
@@ -180,7 +184,10 @@ public final class StatementPool implements AutoCloseable {
         return timeoutMs.observe(!threads.awaitTermination(timeoutMs.value(), TimeUnit.MILLISECONDS));
     }
 
-    /** Running statements get some time to finish, are then cancelled, and at last interrupted. Takes no new ones. */
+    /**
+     * Stops accepting statements. Running statements get some time to finish, are then cancelled, and finally
+     * interrupted.
+     */
     @Override
     public void close() {
         threads.shutdown();

@@ -24,8 +24,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the routes that run statements share: memory for the body, {@code X-DITTO-TXN-ID}, the deadline and the pool.
- * Thread-safe.
+ * The common part of the routes that run statements: memory for the body, {@code X-DITTO-TXN-ID}, the deadline and the
+ * pool. Thread-safe.
  */
 public final class StatementRequests {
     private final PerDatabase<ServedDatabase> databases;
@@ -49,7 +49,7 @@ public final class StatementRequests {
         serve(exchange, exchange.isStrict(), (body, job) -> runner.run(body, job, statementAudit));
     }
 
-    /** Whether the body of a request to {@code execute} was read ahead, and its statement changes nothing. */
+    /** Returns whether the body of a request to {@code execute} is already buffered, and its statement only reads. */
     public static boolean isKnownToRead(Exchange exchange) {
         if (RequestBody.buffered(exchange.request()) == null) {
             return false;
@@ -65,7 +65,7 @@ public final class StatementRequests {
         }
     }
 
-    /** Sends what {@link #run} returns, in the format that the client accepts. */
+    /** Sends the result of {@link #run}, in the format that the client accepts. */
     void serve(Exchange exchange, boolean strict, BiFunction<byte[], Job, Answer> task) throws InterruptedException {
         Format format = exchange.responseFormat();
         try (Answer answer = run(exchange, strict, format, task)) {
@@ -74,7 +74,7 @@ public final class StatementRequests {
     }
 
     /**
-     * Reads the body in the connection's thread, and waits while a thread of the pool makes the answer.
+     * Reads the body on the connection's thread, and waits while a thread of the pool builds the response.
      *
      * @param task must not throw
      */
@@ -115,7 +115,10 @@ public final class StatementRequests {
         }
     }
 
-    /** A credential that has ended meanwhile learns of a write that may have happened, and of nothing else. */
+    /**
+     * Replaces the response with an error if the credential has become invalid meanwhile. The exception is a write that
+     * may have happened, whose outcome the client must still learn.
+     */
     private static Answer unlessRevoked(Answer answer, Exchange exchange) {
         boolean mayHaveWritten = !exchange.hasNoEffect() && (answer.status() < 400 || answer.status() >= 500);
         if (mayHaveWritten || exchange.principal().isValid()) {

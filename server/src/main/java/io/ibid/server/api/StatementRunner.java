@@ -18,12 +18,10 @@ import io.ibid.server.http.Summary;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the pool's threads do: parse a body, run its statement, spool the rows. Immutable.
- */
+/** The work of the pool's threads: parses a body, runs its statement, and spools the rows. Immutable. */
 final class StatementRunner {
 
-    /** Never throws: whatever goes wrong becomes the answer. */
+    /** Runs the statement in a body. Never throws: any failure becomes the response. */
     Answer run(byte[] body, Job job, StatementAudit audit) {
         try {
             job.principal().requireValid();
@@ -51,7 +49,7 @@ final class StatementRunner {
         }
     }
 
-    /** Reads the outcome's rows into an answer. */
+    /** Reads the outcome's rows into a response. */
     Answer answer(ServedDatabase.Outcome outcome, Job job) {
         Spool rows = job.newSpool();
         try {
@@ -73,7 +71,10 @@ final class StatementRunner {
         }
     }
 
-    /** A mutation is done by now, and its rows are in memory anyway: no limit may deny what has happened. */
+    /**
+     * Encodes the rows of a mutation without limits. The mutation has committed and its rows are in memory anyway, so
+     * the response must not report a failure.
+     */
     private static int spoolAll(ServedDatabase.Outcome outcome, Job job, Spool rows) {
         Format.RowEncoder encoder = job.format().rows();
         int count = 0;

@@ -21,9 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the files of a folder, without a key, at the paths that have no route. A folder stands for its
- * {@code index.html}. Hidden files are not served, nor is anything outside the folder, also not through a symbolic
- * link.
+ * Serves the files of a folder, without a key, at the paths that have no route. A path that names a folder serves its
+ * {@code index.html}. Hidden files are not served, nor is anything outside the folder, even through a symbolic link.
  */
 public final class StaticFiles implements Filter {
     private static final String INDEX = "index.html";
@@ -34,7 +33,11 @@ public final class StaticFiles implements Filter {
 
     private final Path folder;
 
-    /** @throws IbidException {@code validation/invalid} if there is no such folder */
+    /**
+     * Creates the filter.
+     *
+     * @throws IbidException {@code validation/invalid} if there is no such folder
+     */
     public StaticFiles(Path folder) {
         if (!Files.isDirectory(folder)) {
             throw new IbidException(
@@ -63,7 +66,7 @@ public final class StaticFiles implements Filter {
         }
     }
 
-    /** The real file or folder at an encoded path; null if there is none that may be served. */
+    /** Returns the real file or folder at a URL-encoded path, or null if there is none that may be served. */
     private @Nullable Path find(String rawPath) {
         try {
             String path = URLDecoder.decode(rawPath.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A document with the CRDT types of its fields, which the legacy routes show and respect. */
 final class TypedDocument {
     private final Value.Struct value;
-    /** The types that a value does not show; see {@code field_types()}. */
+    /** The types that cannot be inferred from a field's value; see {@code field_types()}. */
     private final Map<Path, FieldType> hidden = new HashMap<>();
 
     TypedDocument(ResultRow row) {
@@ -31,12 +31,12 @@ final class TypedDocument {
         }
     }
 
-    /** @param names all are strings */
+    /** Builds a path from names, which must all be strings. */
     static Path path(List<Value> names) {
         return new Path(names.stream().map(name -> ((Value.Text) name).value()).toList());
     }
 
-    /** MISSING if there is no such field. */
+    /** Returns a field's value, or MISSING if there is no such field. */
     Value get(Path path) {
         Value found = value;
         for (String name : path.keys()) {
@@ -45,7 +45,7 @@ final class TypedDocument {
         return found;
     }
 
-    /** The type of a field whose parents are maps; null if there is no such field. */
+    /** Returns the type of a field whose parents are maps, or null if there is no such field. */
     @Nullable
     FieldType type(Path path) {
         return switch (get(path)) {
@@ -55,7 +55,7 @@ final class TypedDocument {
         };
     }
 
-    /** The fields without {@code _id}, each as {@code {"register": {"value": …}}} or the like. */
+    /** Returns the fields without {@code _id}, each wrapped in its type, as in {@code {"register": {"value": …}}}. */
     Value.Struct withTypes() {
         return withTypes(withoutId(value), Path.ROOT);
     }
@@ -64,7 +64,7 @@ final class TypedDocument {
         return with(document, "_id", Value.MISSING);
     }
 
-    /** A copy with one field set, or removed by MISSING. */
+    /** Returns a copy with one field set, or removed if the value is MISSING. */
     static Value.Struct with(Value.Struct object, String name, Value value) {
         Value.Struct.Builder copy = Value.Struct.builder(object.size() + 1);
         for (int i = 0; i < object.size(); i++) {

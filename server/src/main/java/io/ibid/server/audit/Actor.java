@@ -5,10 +5,11 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 
 /**
- * Who made a request, from which address, and to which database. Unlike the exchange, it may pass to another thread.
+ * The credential, the client address and the database of a request. Unlike the exchange, an actor may be passed to
+ * another thread.
  *
- * @param generation see {@link HostedDatabase#generation}; it keeps a request that outlives its database out of a
- *     successor's log
+ * @param generation see {@link HostedDatabase#generation}. It keeps a request that outlives its database out of the log
+ *     of a new database with the same id
  */
 public record Actor(Principal principal, String address, String database, int generation) {
     public static Actor of(Exchange exchange) {

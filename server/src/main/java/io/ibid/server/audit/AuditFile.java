@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes JSON lines to a file of bounded size. The caller holds {@link #lock}. Readers need none, because the file only
- * grows or is replaced. It uses no file channel, because an interrupt of the request's thread would close that before
- * the line is written.
+ * Writes JSON lines to a file of bounded size. The caller holds {@link #lock}. Readers need no lock, because the file
+ * only grows or is replaced. This class uses no file channel, because an interrupt of the request's thread would close
+ * the channel before the line is written.
  */
 final class AuditFile {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
@@ -51,7 +51,10 @@ final class AuditFile {
         this.folder = Objects.requireNonNull(path.getParent());
     }
 
-    /** If the file is full, halves it as {@link FairShare} says. Returns the number of discarded entries. */
+    /**
+     * If the file is full, halves it, keeping the entries that {@link FairShare} chooses. Returns the number of
+     * discarded entries.
+     */
     int makeSpace() throws IOException {
         if (!Files.exists(path) || !AUDIT_FILE_BYTES.isReachedBy(Files.size(path))) {
             return 0;
@@ -121,7 +124,7 @@ final class AuditFile {
         return line == null ? "" : line;
     }
 
-    /** Null for a line that was cut short. */
+    /** Parses an entry, or returns null if the line is truncated. */
     static Value.@Nullable Struct parse(String line) {
         try {
             return Json.parse(line) instanceof Value.Struct entry ? entry : null;

@@ -27,31 +27,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of a server's audit log, in {@code ditto_logs} of its main database. The operator's entries lie in that
- * folder, and those of all other credentials in {@code audit/ID.GENERATION/}, one folder for each database. Each folder
- * has a file for each {@link Kind}. Thread-safe.
+ * The files of a server's audit log, in {@code ditto_logs} of its main database. The operator's entries are directly in
+ * that folder, and those of all other credentials in {@code audit/ID.GENERATION/}, one folder for each database. Each
+ * folder has a file for each {@link Kind}. Thread-safe.
  */
 final class AuditFolder {
     /**
-     * The field that tells the entries of a database from those of its predecessors. Entries from before 0.3.0 lack it.
+     * The field that distinguishes the entries of a database from those of earlier databases with its id. Entries from
+     * before 0.3.0 lack it.
      */
     static final String GENERATION = "generation";
 
-    /** In {@code ditto_logs} of any database: what its backup had, the newest entry first. */
+    /** The file in a restored database's {@code ditto_logs} with the entries from its backup, newest first. */
     static final String RESTORED = BackupSource.RESTORED_AUDIT_LOG;
 
-    /** Before 0.3.0, all databases shared the operator's files, and a full one was renamed. */
+    /**
+     * The rotated files of releases before 0.3.0, in which all databases shared the operator's files, and a full file
+     * was renamed.
+     */
     private static final List<String> RENAMED = List.of("audit.1.jsonl", "audit-refused.1.jsonl");
 
     private static final Pattern DATABASE_FOLDER = Pattern.compile("(.+)\\.([0-9]{1,9})");
 
-    /** Entries displace only those of their own kind. */
+    /** The kinds of entries. In a full file, entries displace only others of the same kind. */
     enum Kind {
         /** Changes of keys, feeds, databases, settings and the like. */
         ACT("audit.jsonl"),
-        /** What programs repeat, and what has failed. */
+        /** Actions that programs repeat often, and failed actions. */
         ROUTINE("audit-routine.jsonl"),
-        /** Anybody can cause these. */
+        /** Rejected requests, which need no valid credential to cause. */
         REFUSAL("audit-refused.jsonl");
 
         private final String fileName;
@@ -92,7 +96,7 @@ final class AuditFolder {
         }
     }
 
-    /** Deletes the logs of dropped databases, but for the latest ones. */
+    /** Deletes the logs of dropped databases, except for the most recent ones. */
     synchronized void deleteOldLogs() throws IOException {
         List<Path> dropped = new ArrayList<>();
         for (Path folder : databaseFolders()) {
@@ -142,7 +146,8 @@ final class AuditFolder {
     }
 
     /**
-     * A single server counted no drops before 0.3.0, but it recorded them. Returns the id of the last such entry, or 0.
+     * Returns the id of the entry that records the database's last drop, or 0. Before 0.3.0 a single server did not
+     * count drops, but it did audit them.
      */
     private long lastDrop(String databaseId) throws IOException {
         if (databaseId.equals(databases.mainId())) {

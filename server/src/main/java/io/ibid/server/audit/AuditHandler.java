@@ -32,8 +32,10 @@ public final class AuditHandler {
     private final Function<String, Map<String, @Nullable Value>> askOthers;
 
     /**
-     * @param askOthers gives the response of each other server of a cluster to a request, by address; null for one that
-     *     fails
+     * Creates the handler.
+     *
+     * @param askOthers sends a request to all other servers of a cluster, and returns their responses by address, with
+     *     null for a server that fails
      */
     public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> askOthers) {
         this.askOthers = askOthers;
@@ -59,7 +61,7 @@ public final class AuditHandler {
         exchange.sendJson(200, page.build());
     }
 
-    /** Writes what the admin of a database may read, as JSON lines with the newest first, for a backup. */
+    /** Writes the entries that a database's administrator may read, for a backup: as JSON lines, newest first. */
     public void export(String databaseId, OutputStream out) throws IOException {
         int limit = AUDIT_PAGE_ENTRIES.intValue();
         List<Value> unreachable = new ArrayList<>();
@@ -81,9 +83,10 @@ public final class AuditHandler {
     }
 
     /**
-     * Each server of a cluster records what it has served itself. Ids are times, so they order the entries of all.
+     * Merges the latest entries of all servers, because each server of a cluster records only the requests that it has
+     * served. Ids are timestamps, so they order the entries across servers.
      *
-     * @param unreachable gets the addresses of the servers that fail
+     * @param unreachable receives the addresses of the servers that fail
      */
     private List<Value> latest(
             @Nullable String databaseId, int limit, long before, boolean asksOthers, List<Value> unreachable) {

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records administrative acts, logins and refused attempts. Each database, and the operator, has bounded files of its
+ * Records administrative acts, logins and rejected attempts. Each database, and the operator, has bounded files of its
  * own ({@link AuditFolder}), which the credentials share fairly ({@link FairShare}). An act is on disk before its
  * response is sent. Thread-safe.
  */
@@ -41,7 +41,7 @@ public final class AuditLog {
     /** How an attempt ended. */
     enum Outcome {
         OK,
-        /** The actor was allowed to try. */
+        /** The actor had the right, but the action failed. */
         FAILED,
         /** The credential was missing or invalid, or lacked a right. */
         REFUSED
@@ -52,7 +52,11 @@ public final class AuditLog {
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong lostEntries = new AtomicLong();
 
-    /** @param main those of the main database; files are created at their first entry */
+    /**
+     * Creates the log. Each file is created with its first entry.
+     *
+     * @param main the options of the main database
+     */
     public AuditLog(DatabaseOptions main, Databases databases, InstantSource clock) {
         this.folder = new AuditFolder(main, databases);
         this.clock = clock;
@@ -68,7 +72,7 @@ public final class AuditLog {
         record(Actor.of(exchange), action, Outcome.OK, details);
     }
 
-    /** Records an act whose failure {@link FailureAudit} does not see, as when the response has begun. */
+    /** Records a failure that {@link FailureAudit} does not see, such as one after the response has begun. */
     public void recordFailure(Exchange exchange, String action, String error) {
         record(
                 Actor.of(exchange),
@@ -77,13 +81,13 @@ public final class AuditLog {
                 Value.Struct.builder().put("error", Value.of(error)).build());
     }
 
-    /** Records an accepted login. A whole fleet may log in at once, so it does not wait for an fsync. */
+    /** Records an accepted login. It does not wait for an fsync, because a whole fleet may log in at once. */
     public void recordLogin(Exchange exchange, String userId, Value.Struct details) {
         Principal user = new Principal("user:" + userId, Role.NONE, Permissions.NONE, () -> true);
         record(Actor.of(exchange).as(user), LOGIN, Outcome.OK, details);
     }
 
-    /** Never throws: the act has happened by now, and its client must learn that. */
+    /** Records an entry. Never throws, because the act has already happened, and its client must learn that. */
     void record(Actor actor, String action, Outcome outcome, Value.Struct details) {
         Kind kind = switch (outcome) {
             case OK -> ROUTINE.contains(action) ? Kind.ROUTINE : Kind.ACT;
@@ -103,7 +107,7 @@ public final class AuditLog {
         }
     }
 
-    /** A file that cannot be halved grows on, since the next entry matters more than the bound. */
+    /** Halves a full file. If that fails, the file keeps growing, since the next entry matters more than the bound. */
     private void makeSpace(AuditFile file, Actor cause) {
         try {
             int discarded = file.makeSpace();
@@ -165,8 +169,8 @@ public final class AuditLog {
     }
 
     /**
-     * Deletes the logs of all but the latest dropped databases. Only hosting a database can add a log, so that is when
-     * to call this.
+     * Deletes the logs of dropped databases, except for the most recent ones. Call it whenever a database is hosted,
+     * because only that can add a log.
      */
     public void deleteOldLogs() {
         try {
@@ -177,9 +181,9 @@ public final class AuditLog {
     }
 
     /**
-     * The newest entries whose id is below {@code before}, the oldest of them first.
+     * Returns the newest entries whose id is below {@code before}, oldest first.
      *
-     * @param databaseId null for all
+     * @param databaseId null for all databases
      */
     List<Value> latest(@Nullable String databaseId, int limit, long before) {
         AuditPage page = new AuditPage(limit, before);
@@ -195,7 +199,7 @@ public final class AuditLog {
         return page.entries();
     }
 
-    /** The entries that could not be written, or were discarded from a full file, since the server started. */
+    /** Returns how many entries could not be written, or were discarded from a full file, since the server started. */
     public long lostEntries() {
         return lostEntries.get();
     }

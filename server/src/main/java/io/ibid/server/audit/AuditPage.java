@@ -17,26 +17,30 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Collects the newest entries of several files. It reads each from its newest entry on, and only as far as it can
- * matter. One use.
+ * Collects the newest entries of several files. It reads each file from its newest entry backwards, and stops when
+ * older entries cannot enter the page. An instance is used once.
  */
 final class AuditPage {
     private static final int BLOCK_BYTES = 64 << 10;
 
-    /** Only fixed text follows this field in a line, so it is found without parsing. */
+    /** The field of an entry's id. No variable text follows it in a line, so it can be found without parsing. */
     private static final String ID = "\"id\":";
 
     private final int limit;
     private final long before;
     private final TreeMap<Long, Value> entries = new TreeMap<>();
 
-    /** @param before only entries with a lower id count */
+    /**
+     * Creates an empty page.
+     *
+     * @param before only entries with a lower id are collected
+     */
     AuditPage(int limit, long before) {
         this.limit = limit;
         this.before = before;
     }
 
-    /** Adds from a file whose newest entry is its last, if the file exists. */
+    /** Adds the entries of a file that has its newest entry last. The file need not exist. */
     void addFromEnd(Path file, DataCipher cipher, Predicate<Value.Struct> filter) throws IOException {
         if (!Files.isRegularFile(file)) {
             return;
@@ -69,7 +73,7 @@ final class AuditPage {
         return new String(block.array(), ISO_8859_1);
     }
 
-    /** Adds from a file whose newest entry is its first. */
+    /** Adds the entries of a file that has its newest entry first. */
     void addFromStart(Path file, DataCipher cipher) throws IOException {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
             String line = lines.readLine();
@@ -115,7 +119,7 @@ final class AuditPage {
         return shown.build();
     }
 
-    /** The oldest first. */
+    /** Returns the entries, oldest first. */
     List<Value> entries() {
         return List.copyOf(entries.values());
     }

@@ -8,8 +8,8 @@ import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
 /**
- * Records every request that is refused for its credential, and every administrative request that fails. Handlers
- * record successes.
+ * Records every request that is rejected because of its credential, and every administrative request that fails. The
+ * handlers record successes.
  */
 public final class FailureAudit implements Filter {
     private final AuditLog log;
@@ -24,7 +24,8 @@ public final class FailureAudit implements Filter {
         if (route == null) {
             next.run();
         } else if (route.role() == Role.NONE) {
-            // A login checks its credential itself, and its reason may quote the provider.
+            // A login checks its credential itself. Its reason for a rejection is not recorded, because it may quote
+            // the provider.
             next.run();
             record(exchange, route, exchange.response().status().code(), "the login was refused");
         } else {

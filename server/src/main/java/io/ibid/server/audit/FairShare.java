@@ -11,15 +11,19 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses the entries that stay in a full file, by max-min fairness: the actions share the space, and within each
- * action the credentials do. Whoever needs less than an equal share loses nothing, and the others lose their oldest
- * entries.
+ * action the credentials share it. An action or a credential that needs less than an equal share loses nothing, and the
+ * others lose their oldest entries.
  */
 final class FairShare {
     private FairShare() {}
 
-    /** @param position in the file */
+    /**
+     * One entry.
+     *
+     * @param position the line's index in the file
+     */
     record Line(int position, int bytes, Value action, List<Value> credential) {
-        /** Requests without a credential are told apart by their address. */
+        /** Requests without a credential are grouped by their address instead. */
         static Line of(int position, int bytes, Value.Struct entry) {
             boolean isAnonymous = entry.get("actor").equals(Value.of(Principal.ANONYMOUS.name()));
             return new Line(
@@ -30,7 +34,7 @@ final class FairShare {
         }
     }
 
-    /** The lines that stay, in the order of the file. */
+    /** Returns the lines that stay, in the order of the file. */
     static List<Line> keep(List<Line> lines, long bytesMax) {
         List<List<Line>> actions = groups(lines.reversed(), Line::action).stream()
                 .map(action -> interleave(groups(action, Line::credential)))
@@ -53,8 +57,8 @@ final class FairShare {
     }
 
     /**
-     * Fair queueing: the next line comes from the queue that has had the fewest bytes, and among equals it is the
-     * newest.
+     * Interleaves queues by fair queueing: the next line comes from the queue that has had the fewest bytes so far. In
+     * a tie, the newest line comes first.
      */
     private static List<Line> interleave(Collection<List<Line>> queues) {
         record Queued(long bytesBefore, Line line) {}

@@ -22,14 +22,18 @@ public record StatementAudit(AuditLog log, Actor actor, boolean recordsExports) 
     /** {@code ibid export --url} reads each collection with a SELECT that has this column. */
     public static final String EXPORT_COLUMN = "~ibid_field_types";
 
-    /** Spares nearly all statements a second parse. */
+    /** Matches the common statements, which are not administrative and so need no second parse. */
     private static final Pattern ORDINARY = Pattern.compile("(?i)\\s*(SELECT|INSERT|UPDATE|DELETE)\\b");
 
     public StatementAudit(AuditLog log, Actor actor) {
         this(log, actor, true);
     }
 
-    /** @param failure null if the statement has succeeded */
+    /**
+     * Records the statement if it is administrative.
+     *
+     * @param failure null if the statement has succeeded
+     */
     public void onFinished(String statement, @Nullable Failure failure) {
         if (recordsExports && failure == null && statement.startsWith("SELECT ") && statement.contains(EXPORT_COLUMN)) {
             log.record(
@@ -53,7 +57,7 @@ public record StatementAudit(AuditLog log, Actor actor, boolean recordsExports) 
         log.record(actor, "statement." + kind.name().toLowerCase(Locale.ROOT), outcome, details.build());
     }
 
-    /** Null for every other statement, and for text that is no statement. */
+    /** Returns the kind of an administrative statement, or null for any other statement and for a syntax error. */
     private static @Nullable StatementKind administrativeKind(String statement) {
         Command command;
         try {

@@ -10,13 +10,13 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * The operator key, known only by its SHA-256: a key is random and long, so that a fast hash is as good as a slow
- * one. Compared in constant time.
+ * The operator key, of which only the SHA-256 is kept. A key is random and long, so a fast hash is as safe as a slow
+ * one. Hashes are compared in constant time.
  */
 public final class ApiKey {
 
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-    /** In the middle of every generated key, so that programs that look for leaked secrets can tell it. */
+    /** A marker in the middle of every generated key, by which scanners for leaked secrets can recognize it. */
     private static final String MARK = "ibidapikey";
 
     private final byte[] hash;
@@ -25,7 +25,11 @@ public final class ApiKey {
         this.hash = hash;
     }
 
-    /** @throws IbidException when the text is too short */
+    /**
+     * Hashes a key.
+     *
+     * @throws IbidException if the key is too short
+     */
     public static ApiKey of(String text) {
         if (!API_KEY_MIN_CHARS.isReachedBy(text.length())) {
             throw new IbidException(
@@ -39,12 +43,12 @@ public final class ApiKey {
         return new ApiKey(hash.clone());
     }
 
-    /** A new key: 8 random letters and digits, a mark, 32 more. */
+    /** Generates a key: 8 random letters and digits, the marker, and 32 more. */
     public static String generate(SecureRandom random) {
         return letters(random, 8) + MARK + letters(random, 32);
     }
 
-    /** Whether the text may hold a generated key, and so must not be quoted. */
+    /** Returns whether the string may contain a generated key, and so must not be quoted. */
     static boolean resemblesKey(String text) {
         return text.contains(MARK);
     }

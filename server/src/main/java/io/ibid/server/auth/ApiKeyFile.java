@@ -14,9 +14,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the hash of the generated API key beside the data: one line {@code sha256 HEX} in
- * {@code ditto_auth/http_api_key}. The key itself is shown once, when it is made; who has lost it deletes the file, and
- * the next start makes another one.
+ * Stores the hash of the generated API key beside the data, as one line {@code sha256 HEX} in
+ * {@code ditto_auth/http_api_key}. The key itself is shown once, when it is generated. An operator who has lost it
+ * deletes the file, and the next start generates another key.
  */
 public final class ApiKeyFile {
     private static final String PREFIX = "sha256 ";
@@ -31,13 +31,17 @@ public final class ApiKeyFile {
         this.path = folder.resolve("http_api_key");
     }
 
-    /** @param text the new key, to be shown; null when the key was made at an earlier start */
+    /**
+     * A saved or a new key.
+     *
+     * @param text the new key, which is to be shown; null if the key was generated at an earlier start
+     */
     public record Kept(ApiKey key, @Nullable String text) {}
 
     /**
-     * The saved key, or a new one, which is not saved yet.
+     * Returns the saved key, or a new one, which is not saved yet.
      *
-     * @throws IbidException naming the file when it cannot be read
+     * @throws IbidException naming the file if it cannot be read
      */
     public Kept readOrGenerate(SecureRandom random) {
         ApiKey saved = read();
@@ -48,7 +52,7 @@ public final class ApiKeyFile {
         return new Kept(ApiKey.of(text), text);
     }
 
-    /** The saved key, if there is one. */
+    /** Returns the saved key, or null. */
     public @Nullable ApiKey read() {
         try {
             return Files.exists(path)
@@ -61,7 +65,11 @@ public final class ApiKeyFile {
         }
     }
 
-    /** @throws IbidException naming the file when it cannot be written */
+    /**
+     * Saves the key's hash.
+     *
+     * @throws IbidException naming the file if it cannot be written
+     */
     public void save(ApiKey key) {
         String line = PREFIX + HexFormat.of().formatHex(key.hash()) + "\n";
         try {
@@ -76,7 +84,7 @@ public final class ApiKeyFile {
         return Files.exists(path);
     }
 
-    /** The next start generates a new key. */
+    /** Deletes the file, so that the next start generates a new key. */
     void delete() throws IOException {
         Files.delete(path);
         DurableDirectory.sync(folder);

@@ -40,8 +40,8 @@ import org.slf4j.event.Level;
 /**
  * The API keys of one database. They are stored in its local state, and verified against a copy in memory. Thread-safe.
  *
- * <p>No key outlives the key that created it: it expires no later, and is revoked with it. None outranks it either,
- * because only an unrestricted administrator creates keys.
+ * <p>No key outlives the key that created it: it expires no later, and is revoked together with it. No key has more
+ * rights than its creator either, because only an unrestricted administrator creates keys.
  */
 public final class ApiKeys implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiKeys.class);
@@ -53,8 +53,8 @@ public final class ApiKeys implements AutoCloseable {
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
     /**
-     * Holds a revoked key until its removal is durable. Keys are added and revoked under this object's monitor, which
-     * never waits.
+     * The keys by hash. A revoked key stays until its removal is durable. Keys are added and revoked under this
+     * object's monitor, which is never held while waiting.
      */
     private final Map<String, Entry> byHash = new ConcurrentHashMap<>();
     /** Held during a write, which may wait long for the database's write lock. */
@@ -91,7 +91,11 @@ public final class ApiKeys implements AutoCloseable {
      */
     public record Created(IssuedKey key, String secret) {}
 
-    /** @param descendants the keys that it has created, directly or not, by name */
+    /**
+     * A key that was just revoked.
+     *
+     * @param descendants the keys that it has created, directly or indirectly, ordered by name
+     */
     public record Revoked(IssuedKey key, List<IssuedKey> descendants) {}
 
     public ApiKeys(OpenDatabase database, InstantSource clock) {
@@ -111,7 +115,7 @@ public final class ApiKeys implements AutoCloseable {
     /**
      * Creates a key, durably. It expires with its creator at the latest.
      *
-     * @throws Refusal 409 if the name is taken, or the database has too many keys; 401 if the creator is no longer
+     * @throws Refusal 409 if the name is in use, or the database has too many keys; 401 if the creator is no longer
      *     valid
      */
     public Created create(KeyRequest request, Principal creator) {
@@ -131,7 +135,10 @@ public final class ApiKeys implements AutoCloseable {
         }
     }
 
-    /** A revocation of the creator either comes first and fails this, or finds the new key. */
+    /**
+     * Adds a key in memory. This is synchronized with revocations: a revocation of the creator either comes first and
+     * fails this call, or finds the new key.
+     */
     private synchronized IssuedKey add(KeyRequest request, Principal creator, String hash) {
         creator.require(Role.ADMIN);
         List<IssuedKey> keys = list();
@@ -167,7 +174,7 @@ public final class ApiKeys implements AutoCloseable {
         return key;
     }
 
-    /** Stores what memory is ahead by, in one commit: revocations, uses, and perhaps a new key. */
+    /** Stores all unsaved changes in one commit: revocations, last uses, and the new key if there is one. */
     private void save(@Nullable IssuedKey created) {
         writing.lock();
         try {
@@ -195,7 +202,7 @@ public final class ApiKeys implements AutoCloseable {
         }
     }
 
-    /** All keys, expired ones too, ordered by name. */
+    /** Returns all keys, including expired ones, ordered by name. */
     public List<IssuedKey> list() {
         return sorted(byHash.values().stream().filter(entry -> !entry.isRevoked));
     }
@@ -207,8 +214,8 @@ public final class ApiKeys implements AutoCloseable {
     }
 
     /**
-     * The time until the first key expires: negative while an expired key is not revoked, and infinite if no key
-     * expires.
+     * Returns the time until the first key expires. It is negative while an expired key is not revoked, and infinite if
+     * no key expires.
      */
     public double secondsToFirstExpiry() {
         return list().stream()
@@ -221,10 +228,11 @@ public final class ApiKeys implements AutoCloseable {
     }
 
     /**
-     * Refuses a key and its descendants at once, and returns when their removal is durable. If the write fails, they
-     * stay refused until the database is opened again, and the call can be repeated.
+     * Revokes a key and its descendants immediately, and returns when their removal is durable. If the write fails,
+     * they stay rejected until the database is opened again, and the call can be repeated.
      *
-     * @param nameOrKey the key itself serves whoever has found it leaked, and does not know its name
+     * @param nameOrKey the key's name, or the key itself, for a user who has found a leaked key and does not know its
+     *     name
      * @throws Refusal 404
      */
     public Revoked revoke(String nameOrKey) {
@@ -249,7 +257,10 @@ public final class ApiKeys implements AutoCloseable {
         return new Revoked(root.current(), sorted(family.stream().skip(1)));
     }
 
-    /** The message goes into the audit log. */
+    /**
+     * Returns the error for an unknown key. The message goes into the audit log, so it never quotes a string that may
+     * be a key.
+     */
     private static Refusal notFound(String nameOrKey) {
         return Failure.notFound(
                         ApiKey.resemblesKey(nameOrKey)
@@ -259,7 +270,7 @@ public final class ApiKeys implements AutoCloseable {
     }
 
     /**
-     * The principal of a key; null if the text is no key of this database.
+     * Returns the principal of a key, or null if the string is not a key of this database.
      *
      * @throws Refusal 401 if the key has expired
      */
@@ -305,7 +316,7 @@ public final class ApiKeys implements AutoCloseable {
         }
     }
 
-    /** After a failure, the next write includes these uses. */
+    /** Stores the last uses. After a failure, the next write includes them. */
     private void saveUses() {
         try {
             save(null);
@@ -324,8 +335,8 @@ public final class ApiKeys implements AutoCloseable {
     }
 
     /**
-     * Invalidates the principals of all keys, and stores their last uses, unless the term of a cluster's leader has
-     * ended.
+     * Invalidates the principals of all keys, and stores their last uses. A cluster's leader stores nothing, because
+     * its term has ended.
      */
     @Override
     public void close() {

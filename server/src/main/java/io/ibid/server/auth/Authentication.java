@@ -22,9 +22,9 @@ public final class Authentication implements Filter {
     /** One kind of credential, such as API keys. */
     public interface Verifier {
         /**
-         * The principal of a credential; null if the credential is not of this kind, or unknown.
+         * Returns the principal of a credential, or null if the credential is unknown or of another kind.
          *
-         * @throws Refusal 401 if there is more to say, for example that it has expired
+         * @throws Refusal 401 if there is a more specific error, for example that the credential has expired
          */
         @Nullable
         Principal verify(HostedDatabase database, String credential);
@@ -47,13 +47,13 @@ public final class Authentication implements Filter {
         next.run();
     }
 
-    /** Whether the request has the operator key, which can be verified without a database. */
+    /** Returns whether the request has the operator key, which can be verified without a database. */
     public boolean isOperator(Exchange exchange) {
         String credential = credential(exchange);
         return credential != null && isOperatorKey.test(credential);
     }
 
-    /** What the request presents, verified or not. */
+    /** Returns the credential that the request presents, without verifying it. */
     public static @Nullable String credential(Exchange exchange) {
         String authorization = exchange.header(HeaderNames.AUTHORIZATION);
         if (authorization == null) {

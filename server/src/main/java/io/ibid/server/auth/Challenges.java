@@ -22,12 +22,12 @@ import java.util.SequencedMap;
 import java.util.UUID;
 
 /**
- * The challenges by which a device proves at its login that it has the private half of its peer key. Each can be used
- * once.
+ * The challenges with which a device proves at its login that it has the private half of its peer key. Each challenge
+ * can be used once.
  *
- * <p>Anybody may ask for a challenge, so issuing one costs an HMAC and no memory. The list of used challenges lives in
- * memory. A single server draws its key at each start, so a restart cannot make a used one valid again. The servers of
- * a cluster share theirs, so a leader accepts no challenge from before its term. Thread-safe.
+ * <p>Requesting a challenge needs no credential, so issuing one costs only an HMAC and no memory. The used challenges
+ * are kept in memory. A single server generates its key at each start, so a restart cannot make a used challenge valid
+ * again. The servers of a cluster share one key, so a leader rejects challenges from before its term. Thread-safe.
  */
 final class Challenges {
     private static final String ISSUED_AT_MS = "ms";

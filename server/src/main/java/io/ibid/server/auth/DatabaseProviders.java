@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The login providers of one database. The operator can give it its own, which are stored in its
- * {@link DatabaseConfiguration} with their secrets. The server's options apply to the main database, and to each other
- * one while that has no provider of its own. Thread-safe.
+ * The login providers of one database. The operator can give a database its own providers, which are stored in its
+ * {@link DatabaseConfiguration} with their secrets. The providers in the server's options apply to the main database,
+ * and to every other database that has no provider of its own. Thread-safe.
  */
 public final class DatabaseProviders {
     private static final Logger log = LoggerFactory.getLogger(DatabaseProviders.class);
@@ -37,10 +37,17 @@ public final class DatabaseProviders {
     private final Duration timeout;
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** A provider outlives the changes of others, because an issuer's cached keys must. */
+    /**
+     * The database's own providers by name. An instance is kept when other providers change, so that an issuer's cached
+     * keys survive.
+     */
     private final Map<String, ProviderDefinition> own = new TreeMap<>();
 
-    /** @param timeout of each request to a provider */
+    /**
+     * Loads the database's providers.
+     *
+     * @param timeout the timeout of each request to a provider
+     */
     public DatabaseProviders(HostedDatabase database, IdentityProviders ofServer, boolean isMain, Duration timeout) {
         this.databaseId = database.id();
         this.configuration = database.configuration();
@@ -65,7 +72,7 @@ public final class DatabaseProviders {
         return configuration.section(SECTION);
     }
 
-    /** Those that are in effect. */
+    /** Returns the providers that are in effect. */
     public IdentityProviders current() {
         return locked(() -> {
             List<IdentityProvider> providers = new ArrayList<>();
@@ -81,7 +88,8 @@ public final class DatabaseProviders {
     }
 
     /**
-     * Describes those that are in effect, without secrets. Their {@code source} is {@code database} or {@code server}.
+     * Describes the providers that are in effect, without secrets. Their {@code source} is {@code database} or
+     * {@code server}.
      */
     public List<Value.Struct> describe() {
         return locked(() -> current().describe(databaseId).stream()
@@ -93,12 +101,12 @@ public final class DatabaseProviders {
     }
 
     /**
-     * Durably adds a provider, or replaces the one of its name, and returns that name.
+     * Durably adds a provider, or replaces the one with the same name, and returns that name.
      *
-     * @param user gets the providers that are then in effect. Its calls come one at a time, in the order of the
-     *     changes.
-     * @throws IbidException when the definition is invalid
-     * @throws Refusal 409 when the database has too many
+     * @param user receives the providers that are then in effect. It is called once at a time, in the order of the
+     *     changes
+     * @throws IbidException if the definition is invalid
+     * @throws Refusal 409 if the database has too many providers
      */
     public String set(Value.Struct json, Consumer<IdentityProviders> user) {
         ProviderDefinition definition = ProviderDefinition.parse(json, databaseId, timeout);
@@ -120,7 +128,7 @@ public final class DatabaseProviders {
      * Durably deletes a provider.
      *
      * @param user see {@link #set}
-     * @return false if the database has none of its own with this name
+     * @return false if the database has no provider of its own with this name
      */
     public boolean delete(String name, Consumer<IdentityProviders> user) {
         return locked(() -> {

@@ -36,7 +36,7 @@ final class DevelopmentLogins {
             Pattern.compile("[a-z]+://(([a-z0-9_-]+\\.)*localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?/?");
 
     private final @Nullable String token;
-    /** Why the configuration rules out logins without a development token; null if it does not. */
+    /** Why the configuration forbids logins without a development token, or null if it allows them. */
     private final @Nullable String exposure;
 
     /** Whether the operator has configured these logins for one database, and not by the server's options. */
@@ -57,7 +57,10 @@ final class DevelopmentLogins {
         return new DevelopmentLogins(token, exposure, false);
     }
 
-    /** For a database with providers of its own, which never accepts any token. */
+    /**
+     * Returns the development logins of a database with providers of its own. Such a database never accepts arbitrary
+     * tokens.
+     */
     static DevelopmentLogins ofDatabase(@Nullable String token) {
         return new DevelopmentLogins(token, "this database has providers of its own", true);
     }
@@ -94,7 +97,7 @@ final class DevelopmentLogins {
         return new Identity(USER_ID, Permissions.ALL, lifetime, Value.Struct.EMPTY, Value.Struct.EMPTY, null);
     }
 
-    /** Why this request can neither log in for development nor use such a login; null if it can. */
+    /** Returns why this request may neither make nor use a development login, or null if it may. */
     @Nullable
     String refusal(Headers request) {
         if (token != null) {
@@ -125,9 +128,9 @@ final class DevelopmentLogins {
     }
 
     /**
-     * Identifies the configuration, so that its logins end when it changes.
+     * Returns a fingerprint of the configuration, so that its logins become invalid when it changes.
      *
-     * @param secret keeps those who see the fingerprint from guessing the token
+     * @param secret keeps a reader of the fingerprint from guessing the token
      */
     String fingerprint(byte[] secret) {
         if (token == null) {

@@ -36,15 +36,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Issues, verifies and revokes the credentials of one database's devices: a token for this server, and a certificate
- * for other peers. A peer that accepts WebSockets but is no server issues only tokens, and they do not open its HTTP
- * API. Thread-safe.
+ * for other peers. A peer that accepts WebSockets but is not a server issues only tokens, which give no access to its
+ * HTTP API. Thread-safe.
  */
 public final class DeviceCredentials {
     private static final Logger log = LoggerFactory.getLogger(DeviceCredentials.class);
 
     /**
-     * The local state's entry with the fingerprint under which development certificates were issued; absent if none is
-     * in use.
+     * The namespace of the local state's entry that holds the fingerprint under which development certificates were
+     * issued. The entry is absent if no such certificate is in use.
      */
     private static final String NAMESPACE = "logins";
 
@@ -57,12 +57,18 @@ public final class DeviceCredentials {
     /** Null unless the database is a server. */
     private final @Nullable KeyRotation rotation;
 
-    /** Keeps a development login from passing between a change of the providers and its revocation. */
+    /**
+     * Keeps a development login from completing between a change of the providers and the revocation that follows it.
+     */
     private final ReentrantLock providersLock = new ReentrantLock();
 
     private volatile Configuration configuration;
 
-    /** @param developmentFingerprint see {@link DevelopmentLogins#fingerprint} */
+    /**
+     * The providers that are in effect.
+     *
+     * @param developmentFingerprint see {@link DevelopmentLogins#fingerprint}
+     */
     private record Configuration(IdentityProviders providers, String developmentFingerprint) {
         static Configuration of(IdentityProviders providers, OpenDatabase database) {
             byte[] secret = database.deviceKeys().getPrivate().getEncoded();
@@ -71,7 +77,7 @@ public final class DeviceCredentials {
     }
 
     /**
-     * Also tells the database's peer port whether to require credentials, and ends the development logins of another
+     * Sets whether the database's peer port requires credentials, and revokes the development logins of an earlier
      * configuration.
      */
     public DeviceCredentials(OpenDatabase database, IdentityProviders providers, InstantSource clock) {
@@ -87,7 +93,7 @@ public final class DeviceCredentials {
         }
     }
 
-    /** Lets other providers decide from now on, with the effects that the constructor has. Only for a server. */
+    /** Switches to other providers, with the same effects as the constructor. Only a server may call this. */
     public void useProviders(IdentityProviders providers) {
         providersLock.lock();
         try {
@@ -99,7 +105,7 @@ public final class DeviceCredentials {
         }
     }
 
-    /** Notes that a development certificate is in use, so that the next change of its configuration revokes it. */
+    /** Records that a development certificate is in use, so that the next change of its configuration revokes it. */
     private void recordDevelopmentLogin(String fingerprint) throws LoginException {
         providersLock.lock();
         try {
@@ -127,7 +133,10 @@ public final class DeviceCredentials {
         }
     }
 
-    /** Other peers cannot know our configuration, so only a revocation ends a development certificate. */
+    /**
+     * Revokes the development logins if their configuration has changed. Other peers cannot know this server's
+     * configuration, so only a revocation ends a development certificate.
+     */
     private void revokeOutdatedDevelopmentLogins() {
         Value issuedUnder = database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY);
         if (issuedUnder != null && !issuedUnder.equals(Value.of(configuration.developmentFingerprint()))) {
@@ -139,12 +148,12 @@ public final class DeviceCredentials {
     }
 
     /**
-     * Which revocations a device wants with its login.
+     * The revocations that a device requests with its login.
      *
-     * @param digest of those that it has; empty if it has not said
+     * @param digest the digest of the revocations that the device has; empty if it sent none
      */
     record WantedRevocations(String digest, long bytesMax) {
-        /** Holds the largest revocation, and takes a slow link only seconds. */
+        /** This size fits the largest revocation, and takes only seconds on a slow link. */
         private static final long DEFAULT_BYTES = 8 << 10;
 
         static WantedRevocations of(Value.Struct login) {
@@ -161,7 +170,7 @@ public final class DeviceCredentials {
         if (refusal != null) {
             throw LoginException.rejected(refusal);
         }
-        // Taken first, so that a revocation that is created while the provider decides covers this login.
+        // Read the time first, so that a revocation that is created while the provider decides covers this login.
         long issuedAtMs = clock.millis();
         Configuration used = configuration;
         Identity identity = used.providers().authenticate(provider, database.databaseId(), token, request);
@@ -220,14 +229,22 @@ public final class DeviceCredentials {
 
     /** Verifies the credential in the HELLO of one WebSocket. */
     public interface HelloVerifier {
-        /** @throws IbidException with the reason for the device */
+        /**
+         * Verifies a credential, and returns its grant.
+         *
+         * @throws IbidException with the reason that is sent to the device
+         */
         Grant verify(PeerKey device, byte[] credential);
 
         /** Checks the signature ahead of {@link #verify}, which runs on the database's loop. */
         default void prepare(byte[] credential) {}
     }
 
-    /** @param upgrade the headers of the request that opened the WebSocket */
+    /**
+     * Returns the verifier for one WebSocket.
+     *
+     * @param upgrade the headers of the request that opened the WebSocket
+     */
     public HelloVerifier verifierFor(Headers upgrade) {
         return new TokenVerifier(configuration.providers().development().refusal(upgrade));
     }
@@ -236,7 +253,11 @@ public final class DeviceCredentials {
         private final @Nullable String developmentRefusal;
         private final AtomicReference<@Nullable Signed> prepared = new AtomicReference<>();
 
-        /** @param token null if this database did not sign the text */
+        /**
+         * The result of checking a signature.
+         *
+         * @param token null if this database did not sign the text
+         */
         private record Signed(String text, @Nullable Token token) {}
 
         TokenVerifier(@Nullable String developmentRefusal) {
@@ -276,7 +297,8 @@ public final class DeviceCredentials {
     }
 
     /**
-     * The principal of a device token on the HTTP API, which is never an administrator; null for any other credential.
+     * Returns the principal of a device token on the HTTP API, or null for any other credential. A device is never an
+     * administrator.
      */
     public @Nullable Principal principal(String credential) {
         Token token = rotation == null ? null : tokens.verifyCached(credential);
@@ -296,7 +318,10 @@ public final class DeviceCredentials {
         return new Principal("user:" + grant.userId(), Role.WRITE, grant.permissions(), validity(token));
     }
 
-    /** A running statement asks every few rows, so the revocations are evaluated again only after they have changed. */
+    /**
+     * Returns a test of whether the token is still valid. A running statement calls it every few rows, so it evaluates
+     * the revocations again only after they have changed.
+     */
     private BooleanSupplier validity(Token token) {
         AtomicLong validAtVersion = new AtomicLong(-1);
         return () -> {
@@ -338,7 +363,7 @@ public final class DeviceCredentials {
     }
 
     /**
-     * Revokes the present logins that match a filter at once, and returns when the revocation is durable.
+     * Immediately revokes the existing logins that match a filter, and returns when the revocation is durable.
      *
      * @throws IbidException {@code validation/invalid} for an invalid filter
      */
@@ -352,7 +377,11 @@ public final class DeviceCredentials {
         return effect;
     }
 
-    /** @throws IbidException {@code sdk/unsupported} unless the database is a server */
+    /**
+     * Returns the signing keys.
+     *
+     * @throws IbidException {@code sdk/unsupported} unless the database is a server
+     */
     public KeyRotation rotation() {
         if (rotation == null) {
             throw new IbidException(ErrorCode.SDK_UNSUPPORTED, "only a server issues certificates, and this is a peer");

@@ -33,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the JSON web tokens (ES256) of one database's devices. Whether a token is still valid is decided by
- * the caller. Thread-safe.
+ * Writes and reads the JSON web tokens (ES256) of one database's devices. The caller decides whether a token is still
+ * valid. Thread-safe.
  */
 final class DeviceTokens {
     private static final String USE = "use";
@@ -48,15 +48,21 @@ final class DeviceTokens {
     /** The trusted keys by generation. */
     private final Map<Integer, Key> keys = new ConcurrentHashMap<>();
 
-    /** Least recently used first. Guarded by itself, like {@link #verifiedBytes}. */
+    /**
+     * The cache of verified tokens, least recently used first. It is its own lock, which also guards
+     * {@link #verifiedBytes}.
+     */
     private final SequencedMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
     private long verifiedBytes;
 
     /**
-     * @param development for a development login, the {@link DevelopmentLogins#fingerprint} at that time; else null
-     * @param generation of the key that signs it
-     * @param isOfOverlap whether it came with a certificate of the previous generation's CA
+     * The claims of a token.
+     *
+     * @param development for a development login, the {@link DevelopmentLogins#fingerprint} at that time; otherwise
+     *     null
+     * @param generation the generation of the key that signs the token
+     * @param isOfOverlap whether the token came with a certificate of the previous generation's CA
      */
     record Token(String peerKey, Grant grant, @Nullable String development, int generation, boolean isOfOverlap) {
         Token(String peerKey, Grant grant, @Nullable String development) {
@@ -71,7 +77,7 @@ final class DeviceTokens {
     private static final class Key {
         private final KeyPair pair;
 
-        /** Made on first use, so that a server starts without loading its classes. */
+        /** Created on first use, so that a server starts without loading its classes. */
         private volatile @Nullable P256Key verifier;
 
         Key(KeyPair pair) {
@@ -92,15 +98,19 @@ final class DeviceTokens {
 
     private record Verified(Token token, int bytes) {}
 
-    /** @param deviceKeys of the database, on P-256, which sign until the first rotation */
+    /**
+     * Creates the signer of a database.
+     *
+     * @param deviceKeys the database's keys on P-256, which sign until the first rotation
+     */
     DeviceTokens(String databaseId, KeyPair deviceKeys) {
         this.databaseId = databaseId;
         keys.put(0, new Key(deviceKeys));
     }
 
     /**
-     * From now on only the generations of these authorities are trusted. Each but the first signs with its authority's
-     * key.
+     * Trusts only the generations of these authorities from now on. Every generation after the first signs with its
+     * authority's key.
      */
     void trust(Authorities authorities) {
         keys.putIfAbsent(authorities.generation(), new Key(authorities.current().keys()));
@@ -113,7 +123,7 @@ final class DeviceTokens {
         return keys.containsKey(generation);
     }
 
-    /** The grant is compressed, so that a token with many rules still fits into an HTTP header. */
+    /** Signs a token. The grant is compressed, so that a token with many rules still fits into an HTTP header. */
     String sign(Token token) {
         Grant grant = token.grant();
         Key key = keys.get(token.generation());
@@ -146,12 +156,12 @@ final class DeviceTokens {
         }
     }
 
-    /** The tokens of the first key name none. */
+    /** Returns the key id of a generation. Tokens of the first generation have none. */
     private static @Nullable String keyId(int generation) {
         return generation == 0 ? null : Integer.toString(generation);
     }
 
-    /** Null unless a trusted key of this database has signed the text. */
+    /** Returns the token's claims, or null unless a trusted key of this database has signed it. */
     @Nullable
     Token verify(String text) {
         try {
@@ -177,7 +187,7 @@ final class DeviceTokens {
         }
     }
 
-    /** The generation of the trusted key that has signed the token; null if none has. */
+    /** Returns the generation of the trusted key that has signed the token, or null. */
     private @Nullable Integer signerOf(SignedJWT jwt) {
         for (Map.Entry<Integer, Key> key : keys.entrySet()) {
             if (Objects.equals(keyId(key.getKey()), jwt.getHeader().getKeyID())
@@ -188,7 +198,9 @@ final class DeviceTokens {
         return null;
     }
 
-    /** Version 0.1 had development logins only, and did not record whether they needed a token. */
+    /**
+     * Reads a token of release 0.1, which had only development logins, and did not record whether they needed a token.
+     */
     private static Token ofFirstRelease(JWTClaimsSet claims) {
         Grant grant = new Grant(
                 DevelopmentLogins.USER_ID,
@@ -201,8 +213,8 @@ final class DeviceTokens {
     }
 
     /**
-     * As {@link #verify}, for a token that comes with every HTTP request: checking the signature costs more than most
-     * statements.
+     * Works like {@link #verify}, with a cache. A token comes with every HTTP request, and checking its signature costs
+     * more than most statements.
      */
     @Nullable
     Token verifyCached(String text) {

@@ -27,7 +27,7 @@ record Identity(
     /** How far an issuer's clock may be ahead of ours. */
     static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
-    /** The earliest time by our clock at which the user may have been authenticated. */
+    /** Returns the earliest time on this server's clock at which the user may have been authenticated. */
     long authenticatedAtMs(long nowMs) {
         return tokenIssuedAt == null
                 ? nowMs

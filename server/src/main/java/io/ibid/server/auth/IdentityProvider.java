@@ -2,17 +2,24 @@ package io.ibid.server.auth;
 
 import io.ibid.core.value.Value;
 
-/** Decides who presents a token at a login, and what that user may do. Thread-safe; may block for a bounded time. */
+/**
+ * Identifies the user who presents a token at a login, and decides that user's permissions. Thread-safe; may block for
+ * a bounded time.
+ */
 public sealed interface IdentityProvider permits WebhookProvider, OidcProvider {
-    /** The name by which devices choose this provider. */
+    /** Returns the name by which devices choose this provider. */
     String name();
 
-    /** Whether its tokens can open this database. */
+    /** Returns whether this provider's tokens can give access to a database. */
     boolean serves(String databaseId);
 
-    /** The configuration for an administrator, without secrets. */
+    /** Describes the configuration for an administrator, without secrets. */
     Value.Struct describe();
 
-    /** @throws LoginException when the token is rejected, or when the provider cannot decide now */
+    /**
+     * Verifies a token, and returns its user.
+     *
+     * @throws LoginException if the token is rejected, or if the provider cannot decide now
+     */
     Identity authenticate(String databaseId, String token) throws LoginException;
 }

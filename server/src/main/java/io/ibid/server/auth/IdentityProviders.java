@@ -21,10 +21,10 @@ public final class IdentityProviders {
     private final boolean requiresCredentials;
 
     /**
-     * The providers of the server's options.
+     * Creates the providers of the server's options.
      *
-     * @param isLoopback whether the HTTP listener can be reached from this machine only
-     * @throws IbidException when two providers have the same name
+     * @param isLoopback whether the HTTP listener can be reached only from this machine
+     * @throws IbidException if two providers have the same name
      */
     public IdentityProviders(List<IdentityProvider> providers, @Nullable String developmentToken, boolean isLoopback) {
         this(
@@ -54,10 +54,10 @@ public final class IdentityProviders {
     }
 
     /**
-     * The providers of a database that has some of its own.
+     * Returns the providers of a database that has some of its own.
      *
-     * @param keepsServers whether the server's providers and development token serve too, where the database has none
-     *     of their name
+     * @param keepsServers whether the server's providers and development token apply too, unless the database has its
+     *     own of the same name
      */
     IdentityProviders withOwn(List<IdentityProvider> own, @Nullable String ownToken, boolean keepsServers) {
         Map<String, IdentityProvider> all = new LinkedHashMap<>(keepsServers ? byName : Map.of());
@@ -69,7 +69,7 @@ public final class IdentityProviders {
                 requiresCredentials || !own.isEmpty());
     }
 
-    /** Whether the server or the database has a provider, so that no peer may sync without a credential. */
+    /** Returns whether the server or the database has a provider, so that no peer may sync without a credential. */
     boolean requiresCredentials() {
         return requiresCredentials;
     }
@@ -93,7 +93,7 @@ public final class IdentityProviders {
         return provider.authenticate(databaseId, token);
     }
 
-    /** Describes those that can open the database, without secrets. */
+    /** Describes the providers that serve the database, without secrets. */
     List<Value.Struct> describe(String databaseId) {
         List<Value.Struct> rows = new ArrayList<>();
         byName.values().stream()

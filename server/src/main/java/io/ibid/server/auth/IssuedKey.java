@@ -8,13 +8,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API key of one database, as it is stored: everything but the key itself.
+ * An API key of one database, as it is stored: everything except the key itself.
  *
  * @param hash the key's SHA-256, in hexadecimal
- * @param permissions null: all documents
- * @param expiresAt null: never
- * @param createdBy the name of the principal that created it; null if release 0.2 did
- * @param parentHash the hash of the key that created it; null if no key of this database did
+ * @param permissions null for all documents
+ * @param expiresAt null if the key never expires
+ * @param createdBy the name of the principal that created the key; null for a key from release 0.2
+ * @param parentHash the hash of the key that created this one; null if no key of this database did
  * @param lastUsedAt null if no use was recorded
  */
 public record IssuedKey(
@@ -28,7 +28,10 @@ public record IssuedKey(
         @Nullable String parentHash,
         @Nullable Instant lastUsedAt) {
 
-    /** Remote queries reach data that devices never sync, so only administrators have them by default. */
+    /**
+     * The default permissions of other roles than admin. They exclude remote queries, which reach data that devices
+     * never sync.
+     */
     private static final Permissions ALL_DOCUMENTS =
             Permissions.parse("{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}");
 
@@ -43,7 +46,7 @@ public record IssuedKey(
         return role == Role.ADMIN ? Permissions.ALL : ALL_DOCUMENTS;
     }
 
-    /** The fields that may be shown. */
+    /** Returns the fields that may be shown. */
     public Value.Struct.Builder describe() {
         return Value.Struct.builder()
                 .put("name", Value.of(name))

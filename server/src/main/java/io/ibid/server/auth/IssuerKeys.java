@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The public keys of an OpenID Connect issuer, found by discovery and cached. Nothing is fetched before the first
- * login, so the server starts while the issuer is down.
+ * login, so the server starts even while the issuer is down.
  *
- * <p>A key is unknown only if a fetch that began after the login arrived does not have it, so no login is rejected
- * during a key rotation. Concurrent logins share that fetch. Thread-safe; blocks.
+ * <p>A key counts as unknown only if it is missing from a fetch that began after the login arrived, so no login is
+ * rejected during a key rotation. Concurrent logins share that fetch. Thread-safe; blocks.
  */
 final class IssuerKeys {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
@@ -32,7 +32,10 @@ final class IssuerKeys {
 
     private final String issuer;
     private final URI start;
-    /** Whether {@link #start} is the standard place below the issuer, and not a URL that the operator has chosen. */
+    /**
+     * Whether {@link #start} is the standard discovery URL below the issuer, and not a URL that the operator has
+     * chosen.
+     */
     private final boolean isStandard;
 
     private final ProviderClient client;
@@ -40,9 +43,9 @@ final class IssuerKeys {
     private volatile @Nullable Fetch latest;
 
     /**
-     * The outcome of an attempt to fetch the keys. Times are those of {@link System#nanoTime}.
+     * The outcome of an attempt to fetch the keys. Times come from {@link System#nanoTime}.
      *
-     * @param keys after a failure, those of the last success
+     * @param keys after a failure, the keys of the last successful fetch
      */
     private record Fetch(
             long startedAt,
@@ -55,9 +58,11 @@ final class IssuerKeys {
     }
 
     /**
+     * Validates the URLs, and makes no request.
+     *
      * @param subject names the issuer in errors
      * @param discoveryUrl see {@link OidcProvider.Options}
-     * @throws IbidException when the URL is invalid
+     * @throws IbidException if the URL is invalid
      */
     IssuerKeys(String subject, String issuer, @Nullable String discoveryUrl, Duration timeout) {
         this.issuer = issuer;
@@ -75,7 +80,7 @@ final class IssuerKeys {
         }
     }
 
-    /** Where the search for the keys begins, without a path. */
+    /** Returns the origin of the URL at which discovery begins. */
     String origin() {
         return ProviderClient.origin(start);
     }
@@ -86,7 +91,7 @@ final class IssuerKeys {
         return json.length() <= QUOTED_CHARS ? json : json.substring(0, QUOTED_CHARS) + "...";
     }
 
-    /** The matching keys; empty when the issuer has none. */
+    /** Returns the matching keys. The set is empty if the issuer has none. */
     JWKSet find(JWKMatcher matcher) throws LoginException {
         long arrivedAt = System.nanoTime();
         Fetch cached = latest;
@@ -156,8 +161,8 @@ final class IssuerKeys {
     }
 
     /**
-     * A document at another URL may name any issuer, such as its inner address. Only the {@code iss} of the tokens
-     * counts then.
+     * Returns the key set's URL from a discovery document. A document at a non-standard URL may name any issuer, such
+     * as its internal address. Only the {@code iss} of the tokens is checked then.
      */
     private URI keySetUrl(Value.Struct discovery) throws LoginException {
         if (isStandard && !discovery.get("issuer").equals(Value.of(issuer))) {

@@ -22,7 +22,10 @@ import org.bouncycastle.util.Arrays;
 final class Jwts {
     private Jwts() {}
 
-    /** The library throws unchecked exceptions for some malformed headers, such as the JSON {@code null}. */
+    /**
+     * Parses a token. The library throws unchecked exceptions for some malformed headers, such as the JSON
+     * {@code null}, which this method converts.
+     */
     static SignedJWT parse(String text) throws ParseException {
         try {
             return SignedJWT.parse(text);
@@ -34,7 +37,8 @@ final class Jwts {
     }
 
     /**
-     * Whether the token is signed with RSA, ECDSA or EdDSA. With HMAC, anybody could sign with the issuer's public key.
+     * Returns whether the token is signed with RSA, ECDSA or EdDSA. With HMAC, an attacker could use the issuer's
+     * public key as the secret.
      */
     static boolean isAsymmetric(SignedJWT jwt) {
         return JWSAlgorithm.Family.SIGNATURE.contains(jwt.getHeader().getAlgorithm());
@@ -54,7 +58,8 @@ final class Jwts {
     }
 
     /**
-     * Uses the JDK, because Nimbus needs a further library for EdDSA. Like Nimbus, it understands no critical header.
+     * Verifies with the JDK, because Nimbus needs another library for EdDSA. Like Nimbus, it rejects every critical
+     * header.
      */
     private static boolean verifyEdDsa(SignedJWT jwt, OctetKeyPair key) throws GeneralSecurityException {
         if (jwt.getHeader().getCriticalParams() != null) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The validated body of a request to create an API key.
  *
- * @param permissions null: all documents
- * @param expiresAt null: never
+ * @param permissions null for all documents
+ * @param expiresAt null if the key never expires
  */
 public record KeyRequest(
         String name,
@@ -33,7 +33,11 @@ public record KeyRequest(
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}]\\P{C}{0,63}");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})([smhd])");
 
-    /** @throws IbidException {@code validation/invalid}, naming the field */
+    /**
+     * Validates a request's body.
+     *
+     * @throws IbidException {@code validation/invalid}, naming the field
+     */
     public static KeyRequest parse(Value body, Instant now) {
         if (!(body instanceof Value.Struct fields)) {
             throw invalid("the body must be an object with \"name\" and \"role\"");
@@ -58,7 +62,7 @@ public record KeyRequest(
             case Value.Null none -> null;
             default -> throw invalid("the permissions must be an object");
         };
-        // An administrator could give itself wider permissions with a new key.
+        // A restricted key cannot be an administrator, which could give itself wider permissions with a new key.
         Role granted = role == Role.ADMIN && permissions != null ? Role.WRITE : role;
         return new KeyRequest(name, granted, permissions, expiry(fields.get("expires"), now));
     }

@@ -27,7 +27,7 @@ public final class KeyRotation {
     private volatile Authorities authorities;
     private boolean requiresCredentials;
 
-    /** Also makes the database act as a server toward its peers. */
+    /** Loads the keys, and makes the database act as a server toward its peers. */
     KeyRotation(OpenDatabase database, DeviceTokens tokens, boolean requiresCredentials) {
         this.database = database;
         this.tokens = tokens;
@@ -77,7 +77,7 @@ public final class KeyRotation {
         });
     }
 
-    /** Whether peers on loopback need a certificate too. A change restarts the sessions. */
+    /** Sets whether peers on loopback need a certificate too. A change restarts the sessions. */
     void setRequiresCredentials(boolean requires) {
         changes.lock();
         try {
@@ -102,7 +102,9 @@ public final class KeyRotation {
         }
     }
 
-    /** The tokens come first, so that no session that restarts is admitted by a retired key. */
+    /**
+     * Puts keys into effect. The tokens change first, so that a retired key admits none of the sessions that restart.
+     */
     private void apply(Authorities next) {
         tokens.trust(next);
         authorities = next;
@@ -115,8 +117,8 @@ public final class KeyRotation {
     }
 
     /**
-     * Adds the certificate and the token to the response to a login. A login during an overlap has a second token, to
-     * which the device switches when it learns of the retirement.
+     * Adds the certificate and the token to a login's response. A login during an overlap gets a second token, to which
+     * the device switches when it learns of the retirement.
      *
      * @throws io.ibid.core.error.IbidException see {@link CertificateAuthority#issue(PeerKey, Grant)}
      */

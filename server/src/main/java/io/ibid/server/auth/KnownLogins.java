@@ -16,12 +16,12 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * Tells what a revocation does to the devices that a server knows: those of its mesh, and those that have only logged
+ * Reports how a revocation affects the devices that a server knows: those in its mesh, and those that have only logged
  * in. Thread-safe.
  */
 final class KnownLogins {
     private final OpenDatabase database;
-    /** The oldest first. Guarded by itself. */
+    /** The recent logins, oldest first. The map is its own lock. */
     private final SequencedMap<PeerKey, Grant> recent = new LinkedHashMap<>();
 
     KnownLogins(OpenDatabase database) {
@@ -37,7 +37,10 @@ final class KnownLogins {
         }
     }
 
-    /** Call it before the revocation applies, which removes the identities of relayed devices from the mesh. */
+    /**
+     * Returns the effect of a revocation. Call it before the revocation is applied, because that removes the identities
+     * of relayed devices from the mesh.
+     */
     RevocationEffect effectOf(Revocation revocation) {
         List<KnownDevice> mesh = database.mesh().devices();
         List<KnownDevice> devices = new ArrayList<>(mesh);

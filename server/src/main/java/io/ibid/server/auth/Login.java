@@ -48,7 +48,11 @@ public final class Login {
     private final PerDatabase<Long> termStartMs;
     private final Rejections rejections = new Rejections();
 
-    /** @param sharedKey signs the challenges of all servers of a cluster; null on a single server */
+    /**
+     * Creates the routes' handler.
+     *
+     * @param sharedKey signs the challenges of all servers of a cluster; null on a single server
+     */
     public Login(
             Databases databases,
             PerDatabase<DeviceCredentials> credentials,
@@ -69,8 +73,8 @@ public final class Login {
     }
 
     /**
-     * The id of the database whose leader must serve a login. The body is kept for {@link #login}, which reports what
-     * is wrong with it.
+     * Returns the id of the database whose leader must serve a login. The body stays buffered for {@link #login}, which
+     * reports any errors in it.
      */
     public static String databaseOf(Exchange exchange, Databases databases) throws InterruptedException {
         RequestBody.buffer(exchange.request(), new Limit(LOGIN_REQUEST_BYTES, null), Login::invalidBody);
@@ -169,7 +173,7 @@ public final class Login {
                 "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes");
     }
 
-    /** The database that the body names. It must agree with the URL, if that names one. */
+    /** Returns the database that the body names. It must match the URL, if the URL names one. */
     private HostedDatabase database(Exchange exchange, Value.Struct body) throws LoginException {
         String id = databaseId(body);
         String addressed = exchange.database().id();
@@ -186,7 +190,7 @@ public final class Login {
         return databases.require(id);
     }
 
-    /** Quotes a stranger's text for the log: short, and on one line. */
+    /** Quotes an untrusted string for the log: shortened, and on one line. */
     private static String quote(String text) {
         return Json.write(Value.of(text.codePoints()
                 .limit(QUOTED_CHARS)

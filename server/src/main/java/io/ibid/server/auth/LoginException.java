@@ -31,12 +31,15 @@ final class LoginException extends Exception {
         this.kind = kind;
     }
 
-    /** The same token would be rejected again. */
+    /** Returns a permanent failure: the same token would be rejected again. */
     static LoginException rejected(String reason) {
         return new LoginException(Status.UNAUTHORIZED_401, reason, Value.NULL);
     }
 
-    /** The log omits the name: an application that swaps its arguments sends its token there. */
+    /**
+     * Returns the failure for an unknown provider. The log omits the name, because an application that swaps its
+     * arguments sends its token there.
+     */
     static LoginException unknownProvider(String name, String known) {
         String start = "unknown authentication provider";
         String end = "; this server has " + known;
@@ -52,7 +55,7 @@ final class LoginException extends Exception {
         return new LoginException(status, reason, reason, Value.NULL, Kind.OTHER_DATABASE);
     }
 
-    /** Nothing was decided about the token, so the device should retry. */
+    /** Returns a temporary failure: nothing was decided about the token, so the device should retry. */
     static LoginException unavailable(String cause) {
         return new LoginException(Status.SERVICE_UNAVAILABLE_503, cause + "; try again later", Value.NULL);
     }
@@ -61,7 +64,7 @@ final class LoginException extends Exception {
         return logMessage;
     }
 
-    /** For the server's diagnosis, which may show no more than its log. */
+    /** Returns the failure for the server's diagnosis, which must reveal no more than the log. */
     ConnectionFailure failure() {
         return new ConnectionFailure(kind, logMessage);
     }
@@ -70,7 +73,7 @@ final class LoginException extends Exception {
         return status;
     }
 
-    /** What the provider has for the application on the device. */
+    /** Returns the provider's data for the application on the device. */
     Value clientInfo() {
         return clientInfo;
     }

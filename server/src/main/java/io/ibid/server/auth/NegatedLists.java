@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the literals of a condition whose removal could make it cover more. Removing an element from the list in
- * {@code x IN [...]} only narrows a condition, unless a negation, or an expression whose effect is not known here,
- * surrounds the test.
+ * Finds the literals of a condition whose removal could make the condition match more documents. Removing an element
+ * from the list in {@code x IN [...]} only narrows a condition, unless the test is inside a negation, or inside an
+ * expression whose effect is not known here.
  */
 final class NegatedLists {
     private final Set<Value> literals = new HashSet<>();
 
     private NegatedLists() {}
 
-    /** All literals of the condition, except the elements of the lists that can only grant access. */
+    /** Returns all literals of the condition, except the elements of the lists that can only grant access. */
     static Set<Value> literalsOf(Expression condition) {
         NegatedLists found = new NegatedLists();
         found.visit(condition, false);

@@ -32,15 +32,18 @@ public final class OidcProvider implements IdentityProvider {
     private final IssuerKeys keys;
 
     /**
-     * @param issuer what tokens have as {@code iss}
-     * @param discoveryUrl of the discovery document or of the key set; null: the document is at its standard place
-     *     below the issuer
-     * @param audiences a token must have one of them; <code>{database}</code> in one stands for the id of the database
+     * The configuration of an issuer.
+     *
+     * @param issuer the {@code iss} of its tokens
+     * @param discoveryUrl the URL of the discovery document or of the key set; null for the standard URL below the
+     *     issuer
+     * @param audiences a token must have one of them. In each, <code>{database}</code> stands for the id of the
+     *     database
      * @param audienceClaim the claim that holds the audience
      * @param userClaim the claim that becomes the user id
-     * @param databaseId the only database that an audience opens which does not name the database
+     * @param databaseId the only database to which an audience without that placeholder gives access
      * @param permissions see {@link PermissionsTemplate}
-     * @param lifetime of the device's credentials; null: until the token expires
+     * @param lifetime the lifetime of the device's credentials; null to end them when the token expires
      */
     public record Options(
             String issuer,
@@ -52,7 +55,11 @@ public final class OidcProvider implements IdentityProvider {
             Value.Struct permissions,
             @Nullable Duration lifetime) {}
 
-    /** @throws IbidException when a URL or the template is invalid */
+    /**
+     * Validates the options, and makes no request.
+     *
+     * @throws IbidException if a URL or the template is invalid
+     */
     public OidcProvider(String name, Options options, Duration timeout) {
         this.name = name;
         this.options = options;

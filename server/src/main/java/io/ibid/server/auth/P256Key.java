@@ -20,17 +20,21 @@ final class P256Key {
 
     private final ECPublicKeyParameters key;
 
-    /** @throws IllegalArgumentException if the bytes are not a point of the curve */
+    /**
+     * Decodes a public key.
+     *
+     * @throws IllegalArgumentException if the bytes are not a point of the curve
+     */
     P256Key(byte[] point) {
         key = new ECPublicKeyParameters(CURVE.getCurve().decodePoint(point), CURVE);
     }
 
-    /** For a signature in DER, as {@code SHA256withECDSA} writes it. */
+    /** Verifies a signature in DER, as {@code SHA256withECDSA} writes it. */
     boolean verifiesDer(byte[] message, byte[] signature) {
         return signature.length <= DER_BYTES_MAX && verifies(message, signature, StandardDSAEncoding.INSTANCE);
     }
 
-    /** For a signature of 64 bytes, as in a JSON web token. */
+    /** Verifies a signature of 64 bytes, as in a JSON web token. */
     boolean verifiesPlain(byte[] message, byte[] signature) {
         return verifies(message, signature, PlainDSAEncoding.INSTANCE);
     }

@@ -46,12 +46,16 @@ final class PermissionsTemplate {
     /** The {@link #sample}s of the claims that must be present even after IN. */
     private final Set<Value> required = new HashSet<>();
 
-    /** Gives the value of a placeholder. */
+    /** Supplies the value of a placeholder. */
     private interface Claims {
         Value get(String name, boolean isList);
     }
 
-    /** @throws IbidException when a placeholder is misplaced, or the permissions would be invalid for any claims */
+    /**
+     * Validates a template.
+     *
+     * @throws IbidException if a placeholder is misplaced, or the permissions would be invalid whatever the claims
+     */
     PermissionsTemplate(Value.Struct template) {
         this.template = template;
         Claims samples = (name, isList) -> sample(name);
@@ -64,12 +68,19 @@ final class PermissionsTemplate {
         });
     }
 
-    /** Stands for a claim while the template is checked. No literal of the template can equal it. */
+    /**
+     * Returns a stand-in for a claim, which is used while the template is checked. No literal of the template can equal
+     * it.
+     */
     private static Value sample(String name) {
         return Value.of(OPEN + name);
     }
 
-    /** @throws IbidException when a claim is missing or has the wrong type */
+    /**
+     * Fills in the claims of a token.
+     *
+     * @throws IbidException if a claim is missing or has the wrong type
+     */
     Permissions permissionsFor(Value.Struct claims) {
         return Permissions.parse(mapRules(
                 template, rule -> fill(rule, (name, isList) -> valueOf(claims, name, isList))));
@@ -91,8 +102,8 @@ final class PermissionsTemplate {
     }
 
     /**
-     * Whether the token says that the claim has a value elsewhere: as a distributed claim of OpenID Connect, or by
-     * Entra's flag.
+     * Returns whether the token says that the claim's value is elsewhere: as a distributed claim of OpenID Connect, or
+     * by Microsoft Entra's flag.
      */
     private static boolean isLeftOut(Value.Struct claims, String name) {
         return (claims.get("_claim_names") instanceof Value.Struct names && names.get(name) instanceof Value.Text)
@@ -100,8 +111,8 @@ final class PermissionsTemplate {
     }
 
     /**
-     * Tries the whole name first, because claims like {@code https://example.com/shop} contain dots; then reads it as a
-     * path.
+     * Looks up a claim. It tries the whole name first, because claims like {@code https://example.com/shop} contain
+     * dots, and then reads the name as a path.
      */
     private static Value claim(Value.Struct claims, String name) {
         Value value = claims.get(name);

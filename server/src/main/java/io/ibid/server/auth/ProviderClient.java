@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProviderClient {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
-    /** Serves all providers, because each client has a thread. */
+    /** One client for all providers, because each client has a thread. */
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -44,10 +44,18 @@ public final class ProviderClient {
     private final Duration timeout;
     private final Semaphore slots = new Semaphore(PROVIDER_REQUESTS.intValue(), true);
 
-    /** @param json null when the body is not a JSON object */
+    /**
+     * A provider's response.
+     *
+     * @param json null if the body is not a JSON object
+     */
     record Response(int status, Value.@Nullable Struct json) {}
 
-    /** @param subject names the provider at the start of an error message */
+    /**
+     * Creates the client of one provider.
+     *
+     * @param subject names the provider at the start of an error message
+     */
     ProviderClient(String subject, Duration timeout) {
         this.subject = subject;
         this.timeout = timeout;
@@ -75,18 +83,18 @@ public final class ProviderClient {
         return url;
     }
 
-    /** Whether requests to this URL are encrypted or stay on this machine. */
+    /** Returns whether requests to this URL are encrypted or stay on this machine. */
     static boolean isConfidential(URI url) {
         return url.getScheme().equals("https")
                 || LOOPBACK.matcher(url.getHost()).matches();
     }
 
-    /** The URL without its path and query, where some services expect a secret. */
+    /** Returns the URL without its path and query, in which some services expect a secret. */
     static String origin(URI url) {
         return url.getScheme() + "://" + url.getRawAuthority();
     }
 
-    /** A request to a service, with the password of the forward proxy if it passes one. */
+    /** Begins a request to a service. If the request goes through a forward proxy, it carries the proxy's password. */
     public static HttpRequest.Builder newRequest(URI url) {
         HttpRequest.Builder request = HttpRequest.newBuilder(url);
         ForwardProxy.authorize(url, request::header);
@@ -118,7 +126,7 @@ public final class ProviderClient {
         }
     }
 
-    /** The JSON object of a successful response. */
+    /** Returns the JSON object of a successful response, and throws for any other response. */
     Value.Struct requireJson(Response response) throws LoginException {
         if (response.status() / 100 != 2) {
             throw failure("responded with HTTP status " + response.status()
@@ -131,7 +139,11 @@ public final class ProviderClient {
         return json;
     }
 
-    /** @param predicate continues a sentence about the provider */
+    /**
+     * Returns a temporary failure of the provider.
+     *
+     * @param predicate completes a sentence whose subject is the provider
+     */
     LoginException failure(String predicate) {
         return LoginException.unavailable(subject + " " + predicate);
     }
@@ -153,7 +165,7 @@ public final class ProviderClient {
         }
     }
 
-    /** The deadline covers the body too, which {@link HttpRequest#timeout} would not. */
+    /** Sends one request. The deadline covers the response's body too, which {@link HttpRequest#timeout} would not. */
     private Response exchange(HttpRequest request, long deadline, CompletableFuture<Integer> status)
             throws ExecutionException, InterruptedException, TimeoutException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -185,7 +197,9 @@ public final class ProviderClient {
         body.writeBytes(bytes);
     }
 
-    /** Continues a sentence about a service whose request has failed, without quoting its URL. */
+    /**
+     * Describes a failed request without quoting its URL. The result completes a sentence whose subject is the service.
+     */
     public static String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ResponseTooLargeException) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** A way to log in that the operator has given one database, parsed from the JSON in which it is sent and stored. */
+/** A login provider that the operator has given one database, parsed from the JSON in which it is sent and stored. */
 sealed interface ProviderDefinition {
     Pattern NAME = Pattern.compile("\\w[\\w.-]{0,63}");
     long LIFETIME_SECONDS_MAX = 999_999_999;
@@ -31,7 +31,7 @@ sealed interface ProviderDefinition {
             return Logins.DEVELOPMENT;
         }
 
-        /** Without the token. */
+        /** Omits the token, which is secret. */
         @Override
         public String toString() {
             return name();
@@ -39,7 +39,7 @@ sealed interface ProviderDefinition {
     }
 
     /**
-     * Makes no request.
+     * Parses a definition, and makes no request.
      *
      * @throws IbidException naming the invalid field, and never quoting a secret
      */

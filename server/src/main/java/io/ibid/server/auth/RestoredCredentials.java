@@ -59,8 +59,8 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
     }
 
     /**
-     * A new CA would end the logins too, but the server would then reject the later signed versions that only read-only
-     * devices have.
+     * Revokes every login up to now. A new CA would end the logins too, but the server would then reject the newer
+     * signed versions that only read-only devices have.
      */
     private void revokeLogins(String databaseId, Path folder, DataCipher cipher, Checkpoint store) {
         CertificateAuthority signer = Authorities.load(
@@ -77,7 +77,7 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
         store.replaceLocalState(Revocations.NAMESPACE, revocations);
     }
 
-    /** Returns whether an administrator had turned the check off. */
+    /** Turns the revocation check back on, and returns whether an administrator had turned it off. */
     private static boolean resetRevocationCheck(Checkpoint store) {
         SortedMap<String, Value> settings = store.localState(StoredSettings.NAMESPACE);
         if (!settings.remove(REVOCATION_CHECK, Value.of(false))) {

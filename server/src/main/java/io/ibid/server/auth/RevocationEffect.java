@@ -4,8 +4,8 @@ import io.ibid.core.auth.Revocation;
 import java.util.List;
 
 /**
- * A new revocation, and what its creator should know.
+ * A new revocation, with the warnings for its creator.
  *
- * @param matchedDevices how many of the devices that the server knows, connected or not, its filter selects
+ * @param matchedDevices how many known devices, connected or not, its filter selects
  */
 public record RevocationEffect(Revocation revocation, int matchedDevices, List<String> warnings) {}

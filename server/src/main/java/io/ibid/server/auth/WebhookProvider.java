@@ -30,14 +30,16 @@ public final class WebhookProvider implements IdentityProvider {
     private final AtomicReference<@Nullable String> firstDatabaseId = new AtomicReference<>();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** A webhook for all databases. */
+    /** Creates a webhook for all databases. */
     public WebhookProvider(String name, String url, WebhookSigner signer, Duration timeout) {
         this(name, url, signer, timeout, List.of());
     }
 
     /**
+     * Creates a webhook.
+     *
      * @param databaseIds the databases that it serves; empty for all
-     * @throws IbidException when the URL is invalid
+     * @throws IbidException if the URL is invalid
      */
     public WebhookProvider(String name, String url, WebhookSigner signer, Duration timeout, List<String> databaseIds) {
         this.databaseIds = List.copyOf(databaseIds);
@@ -95,8 +97,8 @@ public final class WebhookProvider implements IdentityProvider {
     }
 
     /**
-     * The server cannot see whether a webhook checks the database, so it tells the operator once when that begins to
-     * matter.
+     * Warns the operator once when the webhook accepts logins to a second database, because the server cannot see
+     * whether the webhook checks the database.
      */
     private void warnIfShared(String databaseId) {
         String first = firstDatabaseId.compareAndExchange(null, databaseId);
@@ -174,7 +176,7 @@ public final class WebhookProvider implements IdentityProvider {
         return field(json, "clientInfo", "userInfo");
     }
 
-    /** A field that has a second spelling; NULL when both are absent. */
+    /** Returns a field that has two spellings, or NULL if both are absent. */
     private static Value field(Value.Struct json, String name, String alias) {
         Value value = json.get(name);
         if (value instanceof Value.Missing || value instanceof Value.Null) {

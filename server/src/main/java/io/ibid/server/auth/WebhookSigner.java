@@ -25,7 +25,10 @@ public final class WebhookSigner {
     private final List<SecretKeySpec> keys;
 
     /**
-     * @param secrets each is padded base64, which may be wrapped into lines; any other text stands for its UTF-8 bytes
+     * Creates a signer.
+     *
+     * @param secrets each is padded base64, which may be wrapped into lines. Any other string is used as its UTF-8
+     *     bytes
      */
     public WebhookSigner(List<String> secrets) {
         keys = secrets.stream()
@@ -50,7 +53,10 @@ public final class WebhookSigner {
         return keys.size();
     }
 
-    /** The value of the header: {@code t=SECONDS,v1=HEX,...}, each an HMAC of the seconds, a dot and the body. */
+    /**
+     * Returns the value of the header: {@code t=SECONDS,v1=HEX,...}, where each HEX is an HMAC of the seconds, a dot
+     * and the body.
+     */
     public String sign(Instant now, String body) {
         byte[] message = (now.getEpochSecond() + "." + body).getBytes(StandardCharsets.UTF_8);
         StringBuilder header = new StringBuilder("t=").append(now.getEpochSecond());

@@ -13,7 +13,11 @@ import java.util.List;
 public final class WhoAmI {
     private WhoAmI() {}
 
-    /** @param extraRoutes the routes that the process has added to the server's own */
+    /**
+     * Returns the route's handler.
+     *
+     * @param extraRoutes the routes that the embedding program has added to the server's own
+     */
     public static Route.Handler handler(List<Route> extraRoutes) {
         boolean isRadioDemo =
                 extraRoutes.stream().anyMatch(route -> route.path().equals("/api/v5/demo/cabin"));

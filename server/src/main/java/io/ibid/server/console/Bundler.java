@@ -64,7 +64,7 @@ final class Bundler {
     }
 
     /**
-     * The script that runs {@code main.js}.
+     * Returns the bundled script, which runs {@code main.js}.
      *
      * @param files reads a file by its path in the console's folder
      */
@@ -80,7 +80,7 @@ final class Bundler {
         return bundler.script + "require('main.js');\n";
     }
 
-    /** {@code main.css} with the files that it imports in place. */
+    /** Returns {@code main.css} with its imports inlined. */
     static String styleSheet(UnaryOperator<String> files) {
         return STYLE_IMPORT
                 .matcher(files.apply("main.css"))

@@ -32,7 +32,10 @@ public final class ConsoleFiles implements Filter {
 
     private static final Pattern PAGE = Pattern.compile("/|/(?<database>[\\w-]+)/?");
 
-    /** The nonce admits the style sheet that CodeMirror generates. Previews of attachments are blobs. */
+    /**
+     * The content security policy. The nonce admits the style sheet that CodeMirror generates, and previews of
+     * attachments need {@code blob:} URLs.
+     */
     private static final String POLICY = String.join(
             "; ",
             "default-src 'none'",
@@ -113,7 +116,7 @@ public final class ConsoleFiles implements Filter {
         };
     }
 
-    /** A file that is ready to send. A browser keeps it, and asks on each load whether it has changed. */
+    /** A file that is ready to send. A browser caches it, and revalidates it on each load. */
     private static final class Asset {
         private final String mediaType;
         private final byte[] plain;

@@ -23,15 +23,18 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The durable list of a server's further databases, and their folders, which lie beside the main database's. The list
- * is in the main database's local state. It records a creation or a drop before the folder changes, so that the next
- * start completes what a crash interrupted. No folder that is not on the list is ever opened or deleted. The caller
+ * The durable list of a server's additional databases, whose folders are beside the main database's. The list is in the
+ * main database's local state. It records a creation or a drop before the folder changes, so that the next start
+ * completes what a crash interrupted. A folder that is not on the list is never opened or deleted. The caller
  * serializes calls.
  */
 public final class DatabaseCatalog {
     private static final String LISTED = "databases";
     private static final String DROPPED = "dropped_databases";
-    /** How often each id, in lower case, was dropped. An entry stays for ever, and only the operator adds any. */
+    /**
+     * The namespace that counts how often each id, in lower case, was dropped. Entries are never removed, and only the
+     * operator adds them.
+     */
     private static final String DROPS = "database_drops";
 
     /** The entry of a database whose folder may not exist yet. */
@@ -49,12 +52,12 @@ public final class DatabaseCatalog {
         this.drops = new ConcurrentHashMap<>(state.list(DROPS));
     }
 
-    /** The further databases that a main database's store lists. */
+    /** Returns the additional databases that a main database's store lists. */
     public static Set<String> listedIn(Snapshot main) {
         return LocalStateTable.list(main, LISTED).keySet();
     }
 
-    /** How often each id was dropped, according to a main database's store. */
+    /** Returns how often each id was dropped, according to a main database's store. */
     public static Map<String, Integer> dropsIn(Snapshot main) {
         Map<String, Integer> drops = new TreeMap<>();
         LocalStateTable.list(main, DROPS).forEach((id, count) -> drops.put(id, (int) ((Value.Int) count).value()));
@@ -84,12 +87,16 @@ public final class DatabaseCatalog {
         return state.list(LISTED).keySet();
     }
 
-    /** The databases whose folders are still to be deleted. */
+    /** Returns the dropped databases whose folders have yet to be deleted. */
     Set<String> dropped() {
         return state.list(DROPPED).keySet();
     }
 
-    /** @throws Refusal 409 if something else has the name of its folder */
+    /**
+     * Adds a database to the list.
+     *
+     * @throws Refusal 409 if its folder's name is already in use
+     */
     void add(String id) {
         Path folder = folder(id);
         if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -100,7 +107,7 @@ public final class DatabaseCatalog {
         state.put(LISTED, id, CREATING);
     }
 
-    /** Opens a listed database. One whose folder has disappeared is an error, not a new empty database. */
+    /** Opens a listed database. If its folder has disappeared, this fails instead of creating an empty database. */
     OpenDatabase open(String id) {
         boolean isNew = CREATING.equals(state.get(LISTED, id));
         if (!isNew && !DatabaseDirectory.hasStore(folder(id))) {
@@ -120,7 +127,7 @@ public final class DatabaseCatalog {
         }
     }
 
-    /** Takes a database off the list. {@link #delete} follows, once it is closed. */
+    /** Removes a database from the list. Call {@link #delete} once the database is closed. */
     void drop(String id) {
         String key = id.toLowerCase(Locale.ROOT);
         Value count = Value.of(dropsOf(id) + 1);
@@ -131,12 +138,15 @@ public final class DatabaseCatalog {
         drops.put(key, count);
     }
 
-    /** Any thread. */
+    /** Returns how often this id was dropped. Any thread may call it. */
     int dropsOf(String id) {
         return drops.get(id.toLowerCase(Locale.ROOT)) instanceof Value.Int(long count) ? (int) count : 0;
     }
 
-    /** A deletion that fails is not retried at a later start, when the folder might hold something else. */
+    /**
+     * Deletes a dropped database's folder. A failed deletion is not retried at a later start, when the folder might
+     * hold something else.
+     */
     void delete(String id) {
         try {
             DatabaseDeletion.delete(folder(id), id);

@@ -8,10 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /**
- * What the operator has configured for one database, in named sections such as {@code limits}. A feature owns its
- * section, validates it, and has the routes for it. The sections are in the database's local state, so they are
- * replicated with it and dropped with it. They may hold secrets, and belong only in the operator's backups.
- * Thread-safe.
+ * The operator's configuration of one database, in named sections such as {@code limits}. A feature owns its section,
+ * validates it, and has the routes for it. The sections are in the database's local state, so they are replicated and
+ * dropped together with the database. They may hold secrets, so only the operator's backups include them. Thread-safe.
  */
 public final class DatabaseConfiguration {
     /** The namespace in the local state. */
@@ -27,8 +26,8 @@ public final class DatabaseConfiguration {
     }
 
     /**
-     * The section, which is empty until it is set. It is the same instance until it is updated, so a reader may cache
-     * what it parses.
+     * Returns a section, which is empty until it is set. The instance stays the same until the section is updated, so a
+     * reader may cache what it parses.
      */
     public Value.Struct section(String name) {
         return sections.getOrDefault(name, Value.Struct.EMPTY);

@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
  * feature. A single server hosts all its databases; a server of a cluster hosts those that it leads. Thread-safe.
  */
 public abstract class Databases implements AutoCloseable {
-    /** The first segments of routes, and a host name that would take over the requests for the main database. */
+    /**
+     * Ids that a database cannot have: the first segments of routes, and a host name that would capture the requests
+     * for the main database.
+     */
     private static final Set<String> RESERVED =
             Set.of("_ditto", "api", "docs", "health", "localhost", "metrics", "ready");
 
     private final DatabaseOptions mainOptions;
 
-    /** By id, ignoring case, as host names and some file systems do. */
+    /** The hosted databases by id. Case is ignored, as in host names and some file systems. */
     private final NavigableMap<String, HostedDatabase> hosted =
             new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -50,9 +53,9 @@ public abstract class Databases implements AutoCloseable {
     }
 
     /**
-     * Gives each hosted database, present and future, a state of a feature. States open in the order of these calls, so
-     * an opener may use earlier ones. A state that is {@link AutoCloseable} is closed before its database. Call this
-     * only while the server starts.
+     * Gives each hosted database, present and future, its own state of a feature. States open in the order of these
+     * calls, so an opener may use earlier states. A state that is {@link AutoCloseable} is closed before its database.
+     * Call this only while the server starts.
      */
     public <T> PerDatabase<T> attach(Function<HostedDatabase, T> opener) {
         PerDatabase<T> feature = new PerDatabase<>(opener);
@@ -64,41 +67,49 @@ public abstract class Databases implements AutoCloseable {
     /** Called once, when all features are attached. */
     public void start() {}
 
-    /** The id of the database of requests that name none. */
+    /** Returns the id of the main database, which serves the requests that name none. */
     public String mainId() {
         return mainOptions.databaseId();
     }
 
-    /** Whether this is a server, and not a peer with an HTTP port. */
+    /** Returns whether this is a server, and not a peer with an HTTP port. */
     public boolean isServer() {
         return mainOptions.server();
     }
 
-    /** @throws Refusal 503 if the main database is not hosted */
+    /**
+     * Returns the main database.
+     *
+     * @throws Refusal 503 if it is not hosted
+     */
     public HostedDatabase main() {
         return require(mainId());
     }
 
     /**
-     * An entry of the main database's local state, as this server has it now. Null if it is absent, or the store is not
-     * open here.
+     * Returns an entry of the main database's local state, as this server has it now. Returns null if the entry is
+     * absent, or the store is not open on this server.
      */
     public @Nullable Value mainState(String namespace, String name) {
         HostedDatabase main = hosted(mainId());
         return main == null ? null : main.open().localState().get(namespace, name);
     }
 
-    /** The hosted databases, ordered by id. */
+    /** Returns the hosted databases, ordered by id. */
     public List<HostedDatabase> all() {
         return List.copyOf(hosted.values());
     }
 
-    /** The hosted database with this id, ignoring case. */
+    /** Returns the hosted database with this id, ignoring case, or null. */
     public @Nullable HostedDatabase hosted(String id) {
         return hosted.get(id);
     }
 
-    /** @throws Refusal 503 if the database is not hosted */
+    /**
+     * Returns the hosted database with this id.
+     *
+     * @throws Refusal 503 if the database is not hosted
+     */
     public HostedDatabase require(String id) {
         HostedDatabase database = hosted.get(id);
         if (database == null) {
@@ -112,18 +123,18 @@ public abstract class Databases implements AutoCloseable {
                 .refusal();
     }
 
-    /** The ids of all databases, hosted or not. */
+    /** Returns the ids of all databases, hosted or not. */
     public abstract Collection<String> ids();
 
-    /** As {@link #ids}, with every creation and drop that has finished on any server. May block. */
+    /** Works like {@link #ids}, but reflects every creation and drop that has finished on any server. May block. */
     public Collection<String> currentIds() {
         return ids();
     }
 
-    /** The error of each database that could not be opened, by id. */
+    /** Returns the error of each database that could not be opened, by id. */
     public abstract Map<String, String> unavailable();
 
-    /** The id of the database that has this one, ignoring case, as it was spelled at its creation. */
+    /** Looks up an id, ignoring case, and returns it as it was spelled when the database was created, or null. */
     protected abstract @Nullable String spellingOf(String id);
 
     /**
@@ -135,7 +146,7 @@ public abstract class Databases implements AutoCloseable {
         return spellingOf(id);
     }
 
-    /** As {@link #resolve}, but also finds a database that another server has only just created. May block. */
+    /** Works like {@link #resolve}, but also finds a database that another server has only just created. May block. */
     public @Nullable String resolveCurrent(String id) {
         return resolve(id);
     }
@@ -144,25 +155,26 @@ public abstract class Databases implements AutoCloseable {
         return new HostRouting(this, domains, ownLabels);
     }
 
-    /** Lets only the host names below these domains name databases. Call this only while the server starts. */
+    /** Lets only the host names below these domains select a database. Call this only while the server starts. */
     public void routeByHostBelow(List<String> given) {
         domains = HostRouting.parseDomains(given);
     }
 
     /**
-     * How often a database with this id, ignoring case, was dropped. That tells the present one from its predecessors.
+     * Returns how often a database with this id, ignoring case, was dropped. The count distinguishes the present
+     * database from its predecessors.
      */
     public abstract int dropsOf(String id);
 
-    /** Whether requests for a database can be served now, here or by its leader. */
+    /** Returns whether requests for a database can be served now, by this server or by its leader. */
     public abstract boolean isServed(String id);
 
     /**
      * Creates a database, durably, and starts to serve it.
      *
-     * @return its id, in which a UUID has lower case
+     * @return its id, which is in lower case if it is a UUID
      * @throws IbidException {@code validation/invalid} for an id that is malformed or reserved
-     * @throws Refusal 409 if the id or its folder is taken, or the server has too many databases
+     * @throws Refusal 409 if the id or its folder is in use, or the server has too many databases
      */
     public abstract String create(String requestedId) throws InterruptedException;
 
@@ -174,7 +186,7 @@ public abstract class Databases implements AutoCloseable {
      */
     public abstract String drop(String requestedId);
 
-    /** Holds every database for a backup, the main one first. The caller closes the sources. */
+    /** Returns a backup source for every database, the main one first. The caller closes the sources. */
     public abstract List<BackupSource> backupSources();
 
     @Override

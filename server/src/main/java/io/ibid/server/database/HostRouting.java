@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the database that a {@code Host} header names. A mistake must not lead to the main database, since the operator
- * key opens that too.
+ * Finds the database that a {@code Host} header names. A mistyped name must not select the main database, since the
+ * operator key would be accepted there too.
  *
- * <p>With domains, a name below one of them is a database's or gets 404, and every other name is the server's own.
- * Without, the server cannot tell its own name from an unknown database's, so a first label counts only if a database
- * has that id, or has had it. Thread-safe.
+ * <p>If domains are configured, a name below one of them selects a database or gets 404, and every other name is the
+ * server's own. Without domains, the server cannot distinguish its own name from an unknown database's, so a first
+ * label counts only if a database has that id, or once had it. Thread-safe.
  */
 public final class HostRouting {
     private static final Pattern DOMAIN = Pattern.compile("(?![0-9.]+$)[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
@@ -27,7 +27,7 @@ public final class HostRouting {
 
     private final Databases databases;
 
-    /** The longest first. */
+    /** The configured domains, longest first. */
     private final List<String> domains;
 
     /** The first labels of the names that clients have used for the server itself since it started. */
@@ -40,7 +40,11 @@ public final class HostRouting {
         this.domains = domains;
     }
 
-    /** @throws IbidException {@code validation/invalid} for a text that is no domain */
+    /**
+     * Validates and normalizes domains.
+     *
+     * @throws IbidException {@code validation/invalid} for a string that is not a domain
+     */
     static List<String> parseDomains(List<String> given) {
         return given.stream()
                 .map(HostRouting::parseDomain)
@@ -60,7 +64,8 @@ public final class HostRouting {
     }
 
     /**
-     * The id of the database that the host names; null for a name of the server itself. Below a domain it may block.
+     * Returns the id of the database that the host names, or null for a name of the server itself. For a name below a
+     * domain, this may block.
      *
      * @throws Refusal 404 if the database does not exist, 503 if it could not be opened
      */
@@ -83,13 +88,14 @@ public final class HostRouting {
     }
 
     /**
-     * Whether {@link #resolve} has taken this host for the server's own only because it knows no database with that id.
+     * Returns whether {@link #resolve} treats this host as the server's own only because it knows no database with that
+     * id.
      */
     public boolean isGuessed(@Nullable String host) {
         return domains.isEmpty() && label(host) != null;
     }
 
-    /** Notes that a client relies on this host as a name of the server itself. */
+    /** Records that a client uses this host as a name of the server itself. */
     public void noteOwn(@Nullable String host) {
         String label = domains.isEmpty() ? label(host) : null;
         if (label != null && ownLabels.size() < OWN_LABELS_MAX) {
@@ -98,8 +104,9 @@ public final class HostRouting {
     }
 
     /**
-     * @throws Refusal 409 if a new database with this id would take this host, or one of {@link #noteOwn}, away from
-     *     the main database
+     * Checks that a new database would not capture requests for the main database.
+     *
+     * @throws Refusal 409 if the id is the first label of this host, or of a host from {@link #noteOwn}
      */
     public void requireUnused(String id, @Nullable String host) {
         String label = id.toLowerCase(Locale.ROOT);
@@ -113,7 +120,7 @@ public final class HostRouting {
         }
     }
 
-    /** The part of a host that may be the id of a database. */
+    /** Returns the part of a host that may be the id of a database, or null. */
     private @Nullable String label(@Nullable String host) {
         if (host == null || host.startsWith("[")) {
             return null;

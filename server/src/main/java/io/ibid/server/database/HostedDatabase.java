@@ -33,17 +33,17 @@ public final class HostedDatabase {
         return database.databaseId();
     }
 
-    /** The number of dropped databases that had its id. */
+    /** Returns the number of dropped databases that had the same id. */
     public int generation() {
         return generation;
     }
 
-    /** The database itself. Once it is dropped, its calls fail with {@code store/closed}. */
+    /** Returns the open database. Once it is dropped, its calls fail with {@code store/closed}. */
     public OpenDatabase open() {
         return database;
     }
 
-    /** What only the operator may set for this database. */
+    /** Returns the configuration that only the operator may change. */
     public DatabaseConfiguration configuration() {
         return configuration;
     }
@@ -60,8 +60,8 @@ public final class HostedDatabase {
     }
 
     /**
-     * Whether the server has stopped serving it, because it was dropped or has another leader. Its keys are invalid
-     * then.
+     * Returns whether the server has stopped serving the database, because it was dropped or has another leader. Its
+     * keys are then invalid.
      */
     public boolean isReleased() {
         return isReleased;

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The databases of a single server. The main database belongs to whoever started the server, and stays open after it.
- * Thread-safe.
+ * The databases of a single server. The main database belongs to the caller that started the server, and stays open
+ * after the server closes. Thread-safe.
  */
 public final class LocalDatabases extends Databases {
     private static final Logger LOG = LoggerFactory.getLogger(LocalDatabases.class);
@@ -27,7 +27,7 @@ public final class LocalDatabases extends Databases {
     private final OpenDatabase main;
     private final DatabaseCatalog catalog;
 
-    /** Why each listed database that is not hosted failed to open. */
+    /** The error of each listed database that failed to open. */
     private final NavigableMap<String, String> unavailable = new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
     /** Held while databases open and close. It guards the catalog and {@link #closed}. */
@@ -79,13 +79,13 @@ public final class LocalDatabases extends Databases {
         return spellingOf(id);
     }
 
-    /** The main database's sync is the last thing that starts. */
+    /** Checks the main database's sync, which is the last part of a server to start. */
     @Override
     public boolean isServed(String id) {
         return main.sync().isActive();
     }
 
-    /** Opens the further databases. One that fails to open does not keep the others from being served. */
+    /** Opens the additional databases. If one fails to open, the others are still served. */
     @Override
     public void start() {
         if (!isServer()) {
@@ -202,7 +202,7 @@ public final class LocalDatabases extends Databases {
         }
     }
 
-    /** A failure is logged, so that other databases are still closed. */
+    /** Closes a database. A failure is only logged, so that the other databases are still closed. */
     private static void closeOrLog(OpenDatabase database) {
         try {
             database.close();

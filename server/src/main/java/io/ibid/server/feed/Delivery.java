@@ -25,21 +25,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves one feed's events from its outbox to its sink, on a thread of its own. It holds neither a lock nor a snapshot
- * while it waits for the sink, so a slow sink delays nothing else. It retries every failure with backoff, until it ends
- * or its event is skipped.
+ * while it waits for the sink, so a slow sink delays nothing else. It retries every failure with backoff, until the
+ * delivery stops or the failing event is skipped.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
     private static final long FIRST_BACKOFF_MS = 100;
     private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
-    /** A new store id adds an event without a commit, so an idle feed looks at its outbox this often. */
+    /** How often an idle feed polls its outbox. It must poll because a new store id adds an event without a commit. */
     private static final long IDLE_POLL_MS = 1_000;
 
     /**
      * Why the feed does not advance, and since when.
      *
-     * @param event null if the failure came before any was sent
+     * @param event the failing event; null if the failure came before any event was sent
      */
     record Problem(String message, Instant since, @Nullable FailedEvent event) {}
 
@@ -51,7 +51,7 @@ final class Delivery {
     private final Supplier<FeedHosts> allowedHosts;
     private final Thread thread;
 
-    /** A permit ends the backoff. */
+    /** A skip releases a permit, which ends the current backoff. */
     private final Semaphore skips = new Semaphore(0);
 
     private final AtomicLong reportedDrops;
@@ -62,12 +62,12 @@ final class Delivery {
     private volatile boolean isStopping;
     private volatile @Nullable Problem problem;
 
-    // Confined to the thread.
+    // The open sink. This field and those below are confined to the delivery's thread.
     private @Nullable Sink sink;
     private long backoffMs = FIRST_BACKOFF_MS;
     private @Nullable FailedEvent failed;
 
-    /** The sink has all events before this position. The store's position follows it. */
+    /** The sink has all events before this position. The stored position lags behind it. */
     private Outbox.Position delivered;
 
     private Outbox.Position stored;
@@ -112,7 +112,7 @@ final class Delivery {
         return store.feeds().outbox(feed);
     }
 
-    /** The age of the oldest pending event. */
+    /** Returns the age of the oldest pending event. */
     double lagSeconds() {
         long nowMs = System.currentTimeMillis();
         return (double) (nowMs - Math.min(nowMs, store.oldestMs(feed))) / 1_000;
@@ -125,7 +125,8 @@ final class Delivery {
     }
 
     /**
-     * Any thread. Gives up the event of a {@link #problem}, durably. An attempt that is in flight may still deliver it.
+     * Skips the event of a {@link #problem}, durably. An attempt that is in flight may still deliver it. Any thread may
+     * call this.
      */
     void skip(FailedEvent event) throws InterruptedException {
         reportedDrops.incrementAndGet();
@@ -154,7 +155,7 @@ final class Delivery {
         }
     }
 
-    /** Returns only when the feed stops. */
+    /** Delivers events until the feed stops. */
     private void stream() throws SinkException, InterruptedException {
         if (store.hasGap()) {
             store.closeGap();
@@ -193,7 +194,7 @@ final class Delivery {
     private void send(Sink connected, FeedSet.Events pending) throws SinkException, InterruptedException {
         delivered = pending.start();
         List<FeedEvent> rest = pending.events();
-        // After an overflow the rest is obsolete, and requeryRequired comes next.
+        // After an overflow of the outbox, the remaining events are obsolete, and requeryRequired comes next.
         while (!rest.isEmpty() && !isStopping && !outbox().first().isAfter(delivered)) {
             requireAllowedHosts(connected);
             int confirmed = sendOrNoteFailure(connected, rest);
@@ -216,7 +217,8 @@ final class Delivery {
     }
 
     /**
-     * The operator may narrow the list at any time, so it is checked before each request.
+     * Checks that the sink's hosts are allowed. This runs before each request, because the operator may narrow the list
+     * at any time.
      *
      * @param connected null to check only the hosts of the configuration
      */
@@ -243,7 +245,10 @@ final class Delivery {
         }
     }
 
-    /** A position costs an fsync, so events share one. Delivered events count against the retention until then. */
+    /**
+     * Stores the position now and then, because each store costs an fsync. Until then, delivered events count against
+     * the retention.
+     */
     private void storePositionIfDue() throws InterruptedException {
         if (FEED_ACKNOWLEDGE_MS.isReachedBy(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - storedAtNs))
                 || delivered.offset() - stored.offset() > definition.retentionBytes() / 16) {
@@ -302,7 +307,7 @@ final class Delivery {
         }
     }
 
-    /** Stores the position, so that a clean restart repeats only what was in flight. */
+    /** Closes the sink and stores the position, so that a clean restart repeats only the events that were in flight. */
     private void finish() {
         Thread.interrupted();
         try (Sink closing = sink) {
@@ -316,8 +321,8 @@ final class Delivery {
     }
 
     /**
-     * Any thread. Stops the deliveries within a time that does not grow with their number. The second interrupt
-     * abandons a last position that waits for a transaction, or for a log that is unreachable.
+     * Stops the deliveries within a time that does not grow with their number. The second interrupt abandons storing a
+     * last position, which may be waiting for a transaction or for an unreachable log. Any thread may call this.
      */
     static void stop(List<Delivery> deliveries) {
         deliveries.forEach(delivery -> delivery.isStopping = true);

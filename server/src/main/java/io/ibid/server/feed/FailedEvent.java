@@ -6,10 +6,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 
 /**
- * The event that a sink has not taken, without its document.
+ * An event that a sink has not accepted, without the contents of its document.
  *
- * @param end the position after it
- * @param document its {@code collection} and {@code _id}; empty for {@code requeryRequired}
+ * @param end the position after the event
+ * @param document the document's {@code collection} and {@code _id}; empty for {@code requeryRequired}
  */
 record FailedEvent(Outbox.Position end, long commit, Value.Struct document, long bytes) {
     static FailedEvent of(FeedEvent event, Outbox.Position start) {
@@ -17,7 +17,7 @@ record FailedEvent(Outbox.Position end, long commit, Value.Struct document, long
         return new FailedEvent(start.after(event), event.commit(), document, event.json().length);
     }
 
-    /** Its number in the feed, from 1. Unlike the commit, no other event has it. */
+    /** Returns the event's number in the feed, starting at 1. Unlike the commit, it is unique. */
     long sequence() {
         return end.sequence();
     }

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hosts to which the operator lets the feeds of one database send. Names are compared as text and never resolved,
- * so another spelling of an address is refused, and DNS cannot widen the list.
+ * The hosts to which the operator lets the feeds of one database send. Names are compared as strings and never
+ * resolved, so another spelling of an address is rejected, and DNS cannot widen the list.
  *
  * @param patterns each is {@code HOST}, {@code *.DOMAIN} or {@code *}, in lower case, and may end with {@code :PORT}
  */
@@ -31,7 +31,11 @@ public record FeedHosts(List<String> patterns) {
                 : ANY;
     }
 
-    /** @throws io.ibid.core.error.IbidException {@code validation/invalid} with the cause alone */
+    /**
+     * Validates a request's list of hosts.
+     *
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid}, whose message gives only the cause
+     */
     static FeedHosts parse(Fields request) {
         request.allowOnly("hosts");
         if (!(request.get("hosts") instanceof Value.Array(List<Value> hosts))
@@ -66,7 +70,10 @@ public record FeedHosts(List<String> patterns) {
         return patterns.contains("*");
     }
 
-    /** Why a feed may not send to one of these, each given as {@code HOST:PORT}; null if it may send to all. */
+    /**
+     * Returns why a feed may not send to one of these destinations, or null if it may send to all. Each is given as
+     * {@code HOST:PORT}.
+     */
     @Nullable
     String objection(List<String> destinations) {
         for (String destination : destinations) {

@@ -50,7 +50,11 @@ public final class Feeds implements AutoCloseable {
         return byName.values().stream().map(Running::delivery).toList();
     }
 
-    /** @throws io.ibid.server.http.Refusal 404 */
+    /**
+     * Returns a feed's delivery.
+     *
+     * @throws io.ibid.server.http.Refusal 404
+     */
     Delivery get(String name) {
         Running running = byName.get(name);
         if (running == null) {
@@ -60,7 +64,11 @@ public final class Feeds implements AutoCloseable {
         return running.delivery;
     }
 
-    /** @throws io.ibid.server.http.Refusal 409 if the name is taken */
+    /**
+     * Creates a feed, and starts its delivery.
+     *
+     * @throws io.ibid.server.http.Refusal 409 if the name is in use
+     */
     void create(FeedDefinition definition, boolean backfills) throws InterruptedException {
         change(() -> {
             if (byName.containsKey(definition.name())) {
@@ -87,8 +95,8 @@ public final class Feeds implements AutoCloseable {
     /**
      * Skips the event at which a feed fails, and returns it.
      *
-     * @param isMeant whether that is the event which the caller has seen
-     * @throws io.ibid.server.http.Refusal 409 if it is not, or if the feed fails at no event
+     * @param isMeant whether the failing event is the one that the caller means
+     * @throws io.ibid.server.http.Refusal 409 if it is another event, or if no event causes a failure
      */
     FailedEvent skip(String name, Role role, Predicate<FailedEvent> isMeant) throws InterruptedException {
         changes.lockInterruptibly();
@@ -110,7 +118,11 @@ public final class Feeds implements AutoCloseable {
         }
     }
 
-    /** @throws io.ibid.server.http.Refusal 404, or 401 for a feed that only the operator could have created */
+    /**
+     * Returns the delivery of a feed that this role may change.
+     *
+     * @throws io.ibid.server.http.Refusal 404, or 401 for a feed that only the operator could have created
+     */
     private Delivery changeable(String name, Role role) {
         Delivery delivery = get(name);
         if (role != Role.OPERATOR && types.needsOperator(delivery.definition().sink())) {

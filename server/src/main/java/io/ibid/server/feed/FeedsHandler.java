@@ -77,7 +77,11 @@ public final class FeedsHandler {
                 configure(exchange, Value.Struct.EMPTY, request.object("sink")));
     }
 
-    /** @param before the stored configuration, whose fields stay where the request has none */
+    /**
+     * Validates a sink, and returns the configuration to store.
+     *
+     * @param before the stored configuration, whose fields are kept unless the request sets them
+     */
     private Value.Struct configure(Exchange exchange, Value.Struct before, Value.Struct request) {
         SinkSecrets.requireComplete(before, request);
         Value.Struct sink = merge(before, request);
@@ -111,7 +115,9 @@ public final class FeedsHandler {
         }
     }
 
-    /** A sink of the same type keeps the fields that the request leaves out, so that nobody has to repeat a secret. */
+    /**
+     * Applies changes to a sink. It keeps the fields that the request omits, so that a client need not repeat a secret.
+     */
     private static Value.Struct merge(Value.Struct current, Value.Struct changes) {
 
         Value.Struct.Builder merged = Value.Struct.builder();
@@ -123,7 +129,7 @@ public final class FeedsHandler {
         return merged.build();
     }
 
-    /** The secret that the server has chosen, or null. */
+    /** Returns the secret that the server has generated, or null. */
     private static @Nullable Value generated(Value.Struct requested, Value.Struct configured) {
         return !new Fields(requested).has(WebhookType.SECRET) && new Fields(configured).has(WebhookType.SECRET)
                 ? configured.get(WebhookType.SECRET)
@@ -164,7 +170,10 @@ public final class FeedsHandler {
         exchange.sendJson(200, last);
     }
 
-    /** The body may name the event, so that a repeated or late request cannot skip another one. */
+    /**
+     * Skips the failing event. The body may name that event, so that a repeated or late request cannot skip another
+     * one.
+     */
     public void skip(Exchange exchange) throws InterruptedException {
         String name = exchange.parameter("name");
         Value body = hasBody(exchange) ? exchange.readBody() : Value.Struct.EMPTY;

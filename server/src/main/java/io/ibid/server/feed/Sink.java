@@ -4,28 +4,33 @@ import io.ibid.core.store.image.FeedEvent;
 import java.util.List;
 
 /**
- * Where one feed's events go. Confined to the feed's thread, which is interrupted when the feed stops. A call that
- * failed is repeated later.
+ * The destination of one feed's events. Confined to the feed's thread, which is interrupted when the feed stops. A
+ * failed call is repeated later.
  */
 public interface Sink extends AutoCloseable {
 
-    /** Prepares the destination, so that a wrong one shows before the first event. Called again after each failure. */
+    /**
+     * Prepares the destination, so that a wrong configuration is reported before the first event. Called again after
+     * each failure.
+     */
     default void connect() throws SinkException, InterruptedException {}
 
-    /** After {@link #connect}: each {@code HOST:PORT} to which the configured host has referred this sink. */
+    /**
+     * Returns each {@code HOST:PORT} to which the configured host has referred this sink. Valid after {@link #connect}.
+     */
     default List<String> referredHosts() throws SinkException, InterruptedException {
         return List.of();
     }
 
     /**
-     * Delivers a prefix of the events. An event must not arrive unless the earlier ones of its document have.
+     * Delivers a prefix of the events. An event must not arrive before the earlier events of its document.
      *
      * @return how many events the destination has confirmed, at least one
-     * @throws SinkException only if it has not confirmed the first
+     * @throws SinkException only if the destination has not confirmed the first event
      */
     int send(List<FeedEvent> events) throws SinkException, InterruptedException;
 
-    /** Abandons what is in flight. */
+    /** Closes the sink, and abandons the events in flight. */
     @Override
     void close();
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Keeps track of whose the {@linkplain SinkType#secretFields secret fields} of a stored configuration are. A secret is
- * the operator's unless an administrator is known to have set it. Stateless.
+ * Tracks who owns the {@linkplain SinkType#secretFields secret fields} of a stored configuration. A secret belongs to
+ * the operator unless an administrator is known to have set it. Stateless.
  */
 final class SinkSecrets {
     /** Names the secret fields that an administrator has set. */
@@ -17,12 +17,15 @@ final class SinkSecrets {
     /** Names the secret fields that a backup has left out. */
     private static final String WITHHELD = "withheld";
 
-    /** What may be shown of a configuration with withheld fields, which its type can no longer read. */
+    /**
+     * Holds the description of a configuration with withheld fields, because its type can no longer parse such a
+     * configuration.
+     */
     private static final String DESCRIPTION = "description";
 
     private SinkSecrets() {}
 
-    /** A stored configuration without the fields of this class. */
+    /** Returns a stored configuration without the fields that this class adds. */
     static Value.Struct plain(Value.Struct stored) {
         return select(
                         stored,
@@ -71,6 +74,8 @@ final class SinkSecrets {
     }
 
     /**
+     * Checks that a configuration will have all its secrets.
+     *
      * @throws io.ibid.core.error.IbidException {@code validation/invalid} if a field is withheld, and the request does
      *     not set it
      */

@@ -15,30 +15,31 @@ public interface SinkType {
     String name();
 
     /**
-     * Validates a requested configuration without contacting anything, and returns it with its defaults.
+     * Validates a requested configuration without contacting any host, and returns it with its defaults.
      *
-     * @param role that of the request's key
-     * @throws io.ibid.core.error.IbidException {@code validation/invalid} with the cause alone, which quotes no secret
+     * @param role the role of the request's key
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid}, whose message gives only the cause and
+     *     quotes no secret
      */
     Value.Struct configure(Fields requested, Role role);
 
     /**
-     * Whether a configuration uses the server's own files or credentials. Only the operator may then set it, or touch
-     * its feed.
+     * Returns whether a configuration uses the server's own files or credentials. Only the operator may then set it, or
+     * change its feed.
      */
     default boolean needsOperator(Fields configuration) {
         return false;
     }
 
-    /** Each {@code HOST:PORT} that a configuration names. An IPv6 address has brackets. */
+    /** Returns each {@code HOST:PORT} that a configuration names. An IPv6 address has brackets. */
     List<String> hosts(Fields configuration);
 
-    /** The fields of a configuration that may hold a secret. */
+    /** Returns the fields of a configuration that may hold a secret. */
     default List<String> secretFields() {
         return List.of();
     }
 
-    /** What may be shown of a configuration. */
+    /** Returns the part of a configuration that may be shown. */
     Value.Struct describe(Fields configuration);
 
     Sink open(Fields configuration);

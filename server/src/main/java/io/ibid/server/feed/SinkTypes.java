@@ -7,12 +7,16 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of sinks that a server knows. Those of other modules are loaded at the first use. Thread-safe. */
+/** The types of sinks that a server knows. Types from other modules are loaded at the first use. Thread-safe. */
 public final class SinkTypes {
     private final List<SinkType> preferred;
     private volatile @Nullable List<SinkType> all;
 
-    /** @param preferred each replaces the provided type of its name */
+    /**
+     * Creates the registry.
+     *
+     * @param preferred each replaces the built-in or loaded type of the same name
+     */
     public SinkTypes(List<SinkType> preferred) {
         this.preferred = preferred;
     }
@@ -36,7 +40,11 @@ public final class SinkTypes {
                 .orElse(null);
     }
 
-    /** @throws io.ibid.core.error.IbidException if this program lacks the configuration's type */
+    /**
+     * Returns the type of a configuration.
+     *
+     * @throws io.ibid.core.error.IbidException if this program lacks the type
+     */
     SinkType of(Value.Struct configuration) {
         SinkType type = find(configuration.get("type"));
         if (type == null) {
@@ -46,18 +54,24 @@ public final class SinkTypes {
         return type;
     }
 
-    /** See {@link SinkType#needsOperator}. False if this program lacks the type. */
+    /** See {@link SinkType#needsOperator}. Returns false if this program lacks the type. */
     boolean needsOperator(Value.Struct configuration) {
         SinkType type = find(configuration.get("type"));
         return type != null && type.needsOperator(new Fields(configuration));
     }
 
-    /** The hosts of a configuration that {@link FeedHosts} limit: none if only the operator can set it. */
+    /**
+     * Returns the hosts of a configuration to which {@link FeedHosts} applies. There are none if only the operator can
+     * set the configuration.
+     */
     List<String> limitedHosts(Value.Struct configuration) {
         return needsOperator(configuration) ? List.of() : of(configuration).hosts(new Fields(configuration));
     }
 
-    /** Only the type, if another program has created the feed and this one lacks that type. */
+    /**
+     * Describes a configuration. Shows only its type if another program has created the feed and this one lacks that
+     * type.
+     */
     Value.Struct describe(Value.Struct configuration) {
         SinkType type = find(configuration.get("type"));
         return type == null
@@ -65,7 +79,10 @@ public final class SinkTypes {
                 : SinkSecrets.describe(type, configuration);
     }
 
-    /** The configuration for an administrator's backup. Of an unknown type, any field may be a secret. */
+    /**
+     * Returns the configuration for an administrator's backup. For an unknown type it keeps only the type, because any
+     * field may be a secret.
+     */
     public Value.Struct withoutOperatorSecrets(Value.Struct configuration) {
         SinkType type = find(configuration.get("type"));
         return type == null ? describe(configuration) : SinkSecrets.withoutOperators(type, configuration);

@@ -28,9 +28,9 @@ import javax.net.ssl.SSLException;
 /** Posts each event in a signed request. Follows no redirects, and never quotes the URL or a response. */
 final class WebhookSink implements Sink {
     /**
-     * How often a request is repeated at once if its connection closes without a response. The JDK's client reuses
-     * connections that the webhook is about to close, such as every one of an HTTP/1.0 server, and does not repeat a
-     * POST itself.
+     * How often a request is repeated immediately if its connection closes without a response. The JDK's client reuses
+     * connections that the webhook is about to close, as an HTTP/1.0 server does with every connection, and the client
+     * does not repeat a POST itself.
      */
     private static final int CONNECTION_RETRIES = 3;
 
@@ -68,7 +68,7 @@ final class WebhookSink implements Sink {
         return confirmed;
     }
 
-    /** The leading events that may overtake each other: those of different documents. */
+    /** Returns the leading events that may be sent concurrently, because they concern different documents. */
     private List<FeedEvent> independentPrefix(List<FeedEvent> events) {
         if (events.getFirst().isRequeryRequired()) {
             return events.subList(0, 1);
@@ -80,7 +80,7 @@ final class WebhookSink implements Sink {
                 .toList();
     }
 
-    /** Cancelling the result aborts the request and its retries. */
+    /** Posts one event. Cancelling the result aborts the request and its retries. */
     private CompletableFuture<HttpResponse<Void>> post(FeedEvent event) {
         CompletableFuture<HttpResponse<Void>> result = new CompletableFuture<>();
         attempt(request(event), CONNECTION_RETRIES, result);
@@ -117,7 +117,10 @@ final class WebhookSink implements Sink {
                 .build();
     }
 
-    /** The deadline covers the response's body too, which {@link HttpRequest#timeout} would not. */
+    /**
+     * Waits for a 2xx response. The deadline covers the response's body too, which {@link HttpRequest#timeout} would
+     * not.
+     */
     private static void requireSuccess(CompletableFuture<HttpResponse<Void>> response, long deadlineNs)
             throws SinkException, InterruptedException {
         int status;

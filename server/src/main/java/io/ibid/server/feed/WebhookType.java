@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** The configuration of a {@link WebhookSink}. Without a secret it generates one, so every request is signed. */
+/** The configuration of a {@link WebhookSink}. If it has no secret, one is generated, so every request is signed. */
 final class WebhookType implements SinkType {
     static final String SECRET = "secret";
 

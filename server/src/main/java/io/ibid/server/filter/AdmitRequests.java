@@ -10,7 +10,7 @@ import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
 /**
- * Counts an authenticated request against its rate limits, and its connection against its share. Goes after
+ * Counts an authenticated request against its rate limits, and its connection against its share. Runs after
  * authentication.
  */
 public final class AdmitRequests implements Filter {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Lets web pages of other origins call the API and sync, and answers their preflight requests. Allowing every origin is
- * safe because a browser never adds a credential by itself: the server reads no cookies.
+ * Lets web pages of other origins call the API and sync, and responds to their preflight requests. Allowing every
+ * origin is safe because the server reads no cookies, so a browser never adds a credential by itself.
  */
 public final class Cors implements Filter {
     /** Stands for every origin. */
@@ -31,13 +31,18 @@ public final class Cors implements Filter {
 
     private final Set<String> origins;
 
-    /** @param origins each {@link #ANY} or of the form {@code https://app.example.com}; empty allows none */
+    /**
+     * Creates the filter.
+     *
+     * @param origins each is {@link #ANY} or has the form {@code https://app.example.com}. An empty collection allows
+     *     no origin
+     */
     public Cors(Collection<String> origins) {
         this.origins =
                 origins.stream().map(origin -> origin.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether a browser can send this as its {@code Origin}: a scheme, a host and perhaps a port. */
+    /** Returns whether a browser can send this string as its {@code Origin}: a scheme, a host and an optional port. */
     public static boolean isOrigin(String text) {
         return ORIGIN.matcher(text).matches();
     }
@@ -68,8 +73,8 @@ public final class Cors implements Filter {
     }
 
     /**
-     * Browsers apply no CORS to WebSockets, so the server decides. Clients that name no origin, and this server's own
-     * pages, always pass.
+     * Checks the origin of a WebSocket request. Browsers apply no CORS to WebSockets, so the server must decide.
+     * Clients that send no origin, and this server's own pages, always pass.
      *
      * @throws Refusal for a page of another origin that is not allowed
      */
@@ -86,7 +91,10 @@ public final class Cors implements Filter {
         return origins.contains(ANY) || origins.contains(origin.toLowerCase(Locale.ROOT));
     }
 
-    /** The scheme is not compared, because a proxy may have ended TLS. Either header may name the default port. */
+    /**
+     * Returns whether the origin is this server. The scheme is not compared, because a proxy may have terminated TLS.
+     * Either header may name the default port.
+     */
     private static boolean isOfHost(String origin, String host) {
         if (!isOrigin(origin)) {
             return false;

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Takes the address of a client behind trusted proxies from {@code X-Forwarded-For}. Each proxy appends the address
- * that it saw, and a client can put anything before that. So the list is read from its end, as far as its authors are
- * trusted.
+ * that it saw, and a client can put anything before that. So the list is read from its end, for as long as each entry
+ * was written by a trusted proxy.
  */
 public final class ForwardedAddress implements Filter {
     /** Some proxies append the port: {@code 192.0.2.1:5000}, {@code [2001:db8::1]:5000}. */

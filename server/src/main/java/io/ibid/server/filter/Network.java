@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** A range of IP addresses in CIDR notation. */
 public record Network(InetAddress address, int prefixBits) {
 
-    /** Parses {@code 10.0.0.0/8}, {@code fd00::/8} or a single address; null for any other text. */
+    /** Parses {@code 10.0.0.0/8}, {@code fd00::/8} or a single address. Returns null for any other string. */
     public static @Nullable Network parse(String text) {
         String[] parts = text.split("/", 2);
         InetAddress address = literal(parts[0]);
@@ -21,7 +21,7 @@ public record Network(InetAddress address, int prefixBits) {
         return prefixBits > addressBits ? null : new Network(address, prefixBits);
     }
 
-    /** Parses an IP address, and never asks DNS; null for any other text. */
+    /** Parses an IP address without asking DNS. Returns null for any other string. */
     static @Nullable InetAddress literal(String text) {
         try {
             return IPAddress.isValid(text) ? InetAddress.getByName(text) : null;

@@ -9,12 +9,12 @@ import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.Set;
 
-/** Limits the rate of each address. Goes before authentication, so that logins and wrong keys count. */
+/** Limits the rate of each address. Runs before authentication, so that logins and wrong keys count. */
 public final class RateLimit implements Filter {
-    /** A load balancer must not take a busy server for a dead one. */
+    /** These routes are not limited, so that a load balancer does not mistake a busy server for a dead one. */
     private static final Set<String> PROBES = Set.of("/health", "/ready");
 
-    /** An IPv6 subscriber has a whole /64 network. */
+    /** Addresses are counted by this prefix, because an IPv6 subscriber has a whole /64 network. */
     private static final int NETWORK_BYTES = 8;
 
     private final RateLimiter limiter;
@@ -41,7 +41,7 @@ public final class RateLimit implements Filter {
         next.run();
     }
 
-    /** Also for a request that does not pass through the filters. */
+    /** Counts one request. A WebSocket request, which bypasses the filters, is counted here too. */
     void count(InetAddress address) {
         limiter.count(network(address));
     }

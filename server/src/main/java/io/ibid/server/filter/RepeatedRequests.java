@@ -11,8 +11,8 @@ import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 
 /**
- * Rejects a write whose {@code X-Ibid-Request-Id} has arrived before. A browser resends even a POST, without telling
- * the page, when a reused connection breaks before the response. That would increment a counter twice. Goes after
+ * Rejects a write whose {@code X-Ibid-Request-Id} has arrived before. When a reused connection breaks before the
+ * response, a browser resends even a POST without telling the page, which would increment a counter twice. Runs after
  * authentication.
  */
 public final class RepeatedRequests implements Filter {

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may send requests, and how often.
+ * Which clients may send requests, and how often.
  *
  * @param origins see {@link Cors}
- * @param proxies whose {@code X-Forwarded-For} is believed
+ * @param proxies the proxies whose {@code X-Forwarded-For} is trusted
  * @param perAddress null for no limit
  * @param perKey null for no limit
  */
@@ -23,16 +23,16 @@ public record TrafficPolicy(
     public static final TrafficPolicy DEFAULT = new TrafficPolicy(List.of(Cors.ANY), List.of(), null, null);
 
     /**
-     * What enforces a policy for one server.
+     * The filters that enforce a policy for one server.
      *
-     * @param onForwarded in place of {@code beforeAuthentication}, for a request that another server forwards. Its
-     *     address is limited on the leader too, so a client gains nothing by spreading its requests over the servers.
+     * @param onForwarded replaces {@code beforeAuthentication} for a request that another server forwards. The client's
+     *     address is limited on the leader too, so a client gains nothing by spreading its requests over the servers
      */
     public record Guards(List<Filter> beforeAuthentication, List<Filter> onForwarded, UpgradeGuard upgrades) {}
 
     /**
-     * CORS precedes the limit, so that a page can read a 429. An address has one limit for its requests and its
-     * WebSockets.
+     * Creates the filters. CORS precedes the rate limit, so that a page can read a 429. An address has one limit for
+     * its requests and its WebSockets together.
      */
     public Guards newGuards() {
         ForwardedAddress forwarded = new ForwardedAddress(proxies);

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Cluster {
 
-    /** What a database continues with after its log has lost records. */
+    /** The history with which a database continues after its log has lost records. */
     enum History {
         /** The store of this server. */
         REPLICA,
-        /** What is left of the log, with all that was written to it since. */
+        /** The rest of the log, with everything that was written to it since the loss. */
         LOG
     }
 
     /**
-     * The options of the main database. Its folder on this server holds the cluster's CA before the server starts, and
-     * keeps this server's audit log in {@code ditto_logs}.
+     * Returns the options of the main database. Its folder on this server holds the cluster's CA before the server
+     * starts, and keeps this server's audit log in {@code ditto_logs}.
      */
     DatabaseOptions mainOptions();
 
-    /** 32 bytes that all servers derive alike from the cluster key, and that differ for each purpose. */
+    /** Derives 32 bytes from the cluster key. They are the same on all servers, and differ for each purpose. */
     byte[] secret(String purpose);
 
     /**
@@ -54,10 +54,13 @@ public interface Cluster {
      */
     void leave();
 
-    /** The ids of all databases, the main one included, as they were spelled at their creation. */
+    /** Returns the ids of all databases, including the main one, as they were spelled at their creation. */
     Collection<String> databaseIds();
 
-    /** How often each id, in lower case, was dropped. It is as current as {@link #databaseIds}, and does not block. */
+    /**
+     * Returns how often each id, in lower case, was dropped. The result is as current as {@link #databaseIds}. Does not
+     * block.
+     */
     Map<String, Integer> drops();
 
     /**
@@ -66,13 +69,13 @@ public interface Cluster {
     void refresh();
 
     /**
-     * The {@link Member#address} of the server that has last claimed a database, which may be this one. Null if there
-     * is none, or if this server knows that it cannot be served now.
+     * Returns the {@link Member#address} of the server that last claimed a database, which may be this server. Returns
+     * null if there is none, or if this server knows that the database cannot be served now.
      */
     @Nullable
     String leaderOf(String databaseId);
 
-    /** The {@link Member#address} of each server that is in the cluster now. May block. */
+    /** Returns the {@link Member#address} of each server that is in the cluster now. May block. */
     Collection<String> members();
 
     /**
@@ -89,17 +92,20 @@ public interface Cluster {
      */
     boolean drop(String databaseId);
 
-    /** The releases that the servers run. */
+    /** Returns the releases that the servers run. */
     Collection<String> releases();
 
     /**
-     * An entry of the local state in this server's replica of the main database. Null if it is absent, or the replica
-     * is not open.
+     * Returns an entry of the local state in this server's replica of the main database. Returns null if the entry is
+     * absent, or the replica is not open.
      */
     @Nullable
     Value mainState(String namespace, String name);
 
-    /** Whether a database's log has lost records, so that no server leads it until {@link #recover}. Does not block. */
+    /**
+     * Returns whether a database's log has lost records, so that no server leads it until {@link #recover}. Does not
+     * block.
+     */
     boolean isHalted(String databaseId);
 
     /**
@@ -110,23 +116,23 @@ public interface Cluster {
     boolean recover(String databaseId, History keep);
 
     /**
-     * Holds every database for a backup, the main one first, whichever servers lead them. The caller closes the
-     * sources.
+     * Returns a backup source for every database, the main one first, whichever servers lead them. The caller closes
+     * the sources.
      */
     List<BackupSource> backupSources();
 
     /**
-     * The body of {@code GET /api/v5/cluster}. Asks the other servers for their {@link #describeReplicas}.
+     * Returns the body of {@code GET /api/v5/cluster}. It asks the other servers for their {@link #describeReplicas}.
      *
-     * @param allDatabases whether to show more than the main one
-     * @param hashes whether every replica is to read and hash its store
+     * @param allDatabases whether to show more than the main database
+     * @param hashes whether every replica should read and hash its store
      */
     Value describe(boolean allDatabases, boolean hashes);
 
-    /** The replicas on this server, in a form that only {@link #describe} reads. */
+    /** Describes the replicas on this server, in a form that only {@link #describe} reads. */
     Value describeReplicas(boolean hashes);
 
-    /** The operator key of all servers; null until one is set. */
+    /** Returns the operator key of all servers, or null until one is set. */
     @Nullable
     ApiKey operatorKey();
 

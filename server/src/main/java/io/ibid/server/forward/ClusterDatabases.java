@@ -32,7 +32,7 @@ final class ClusterDatabases extends Databases {
         this.cluster = cluster;
     }
 
-    /** Null unless this server leads the database and admits requests for it. */
+    /** Returns the current term, or null unless this server leads the database and admits requests for it. */
     @Nullable
     Term term(String id) {
         return terms.get(id);
@@ -91,7 +91,7 @@ final class ClusterDatabases extends Databases {
         return resolve(id);
     }
 
-    /** See {@link Cluster#refresh}. A failure is a refusal. */
+    /** Calls {@link Cluster#refresh}, and turns its failure into an HTTP error. */
     void refresh() {
         try {
             cluster.refresh();

@@ -42,8 +42,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server has only in a cluster: the port for the other servers, and the forwarding of requests and devices.
- * Thread-safe.
+ * The parts that a server has only in a cluster: the internal port for the other servers, and the forwarding of
+ * requests and devices. Thread-safe.
  */
 public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     private final Cluster cluster;
@@ -59,11 +59,15 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
 
     private volatile boolean isStopping;
 
-    // Both are set before the cluster learns of this server.
+    // The address and the URL are both set before the cluster learns of this server.
     private volatile String address = "";
     private volatile String url = "";
 
-    /** @param host of the port for clients */
+    /**
+     * Creates the parts without opening a port.
+     *
+     * @param host the host of the port for clients
+     */
     public ClusterFront(Cluster cluster, String host) {
         this.cluster = cluster;
         this.databases = new ClusterDatabases(cluster);
@@ -83,13 +87,13 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         return databases;
     }
 
-    /** The filter of the port for clients that forwards requests. */
+    /** Returns the filter that forwards requests from the port for clients. */
     public Filter forwarding(Predicate<Exchange> isOperator) {
         return new Forwarding(
                 databases, leaders, headers, connections, isOperator, () -> isStopping, forwardedRequests);
     }
 
-    /** Ends the forwarded live queries, which a drain would wait for in vain. */
+    /** Ends the forwarded live queries, which would otherwise make a drain wait until its timeout. */
     public void endStreams() {
         isStopping = true;
     }
@@ -98,12 +102,12 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         return devices;
     }
 
-    /** The first filter of the port for servers. */
+    /** Returns the first filter of the internal port. */
     public Filter identification() {
         return ForwardedArrivals::identify;
     }
 
-    /** Stands on the port for servers where {@link #forwarding} stands on the other. */
+    /** Returns the filter that takes the place of {@link #forwarding} on the internal port. */
     public Filter forwardedRequests() {
         return arrivals;
     }
@@ -127,7 +131,7 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         cluster.join(this);
     }
 
-    /** Nobody can dial a wildcard address, so an address of this machine stands for it. */
+    /** Returns an address that other servers can dial. A wildcard host is replaced with an address of this machine. */
     private static String reachable(String host, int port) {
         try {
             boolean isWildcard = InetAddress.getByName(host).isAnyLocalAddress();
@@ -160,8 +164,8 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     }
 
     /**
-     * Gives the cluster the operator key of this server's options, or else a new one if it has none. Returns the new
-     * one, to be shown.
+     * Sets the cluster's operator key to the one in this server's options. Without one, it generates a key if the
+     * cluster has none. Returns the generated key, which is to be shown, or null.
      */
     public @Nullable String settleOperatorKey(@Nullable ApiKey given) {
         ApiKey current = cluster.operatorKey();
@@ -175,7 +179,7 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         return null;
     }
 
-    /** Whether the main database can be served in time, here or by another server. */
+    /** Waits until the main database can be served, by this server or another. Returns false after the timeout. */
     public boolean awaitLeader(Duration timeout) throws InterruptedException {
         long endNs = System.nanoTime() + timeout.toNanos();
         LeaderWait wait = new LeaderWait();
@@ -190,7 +194,10 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         return leader != null && (!leader.equals(address) || databases.term(databases.mainId()) != null);
     }
 
-    /** Asks all other servers at once, as {@link #get} does. A server that fails has null in place of its JSON. */
+    /**
+     * Sends a request to all other servers in parallel, as {@link #get} does. A server that fails has null in place of
+     * its JSON.
+     */
     public Map<String, @Nullable Value> askOthers(String target) {
         Map<String, CompletableFuture<@Nullable Value>> asked = new TreeMap<>();
         for (String member : cluster.members()) {

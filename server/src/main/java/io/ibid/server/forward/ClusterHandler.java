@@ -27,7 +27,11 @@ public final class ClusterHandler {
     private final @Nullable Cluster cluster;
     private final AuditLog audit;
 
-    /** @param cluster null on a single server */
+    /**
+     * Creates the handler.
+     *
+     * @param cluster null on a single server
+     */
     public ClusterHandler(@Nullable Cluster cluster, AuditLog audit) {
         this.cluster = cluster;
         this.audit = audit;
@@ -48,7 +52,7 @@ public final class ClusterHandler {
         }
     }
 
-    /** Responds once the database has a leader again, or has had the usual time for that. */
+    /** Recovers a database, and responds once it has a leader again, or after the usual wait for a leader. */
     public void recover(Exchange exchange) throws InterruptedException {
         String id = exchange.parameter("id");
         if (!(exchange.readBody() instanceof Value.Struct body

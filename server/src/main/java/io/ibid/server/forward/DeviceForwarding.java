@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the devices of both ports to their leader. The bytes of a TCP connection pass unread, so the device's TLS ends
- * at the leader, which alone authenticates it. Thread-safe.
+ * Connects the devices of both ports to their leader. The bytes of a TCP connection pass unread, so the device's TLS
+ * ends at the leader, which alone authenticates the device. Thread-safe.
  */
 final class DeviceForwarding implements DeviceRouter {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceForwarding.class);
@@ -119,7 +119,7 @@ final class DeviceForwarding implements DeviceRouter {
         }
     }
 
-    /** On the port for other servers: accepts the tunnels of TCP connections. */
+    /** Makes the internal port accept the tunnels of TCP connections. */
     void addTunnelsTo(WsRouting.Builder sockets) {
         sockets.endpoint(
                 "/{database}" + TCP_PATH,

@@ -9,11 +9,14 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.ResponseGuard;
 
 /**
- * Runs one request on the leader, and holds its response back until a {@link Barrier} has shown that this server still
- * leads. It also keeps the end of a term from being reported as something else. Confined to the connection's thread.
+ * Runs one request on the leader, and withholds its response until a {@link Barrier} has shown that this server still
+ * leads. It also keeps the end of a term from being reported as another error. Confined to the connection's thread.
  */
 final class Fence implements ResponseGuard {
-    /** A {@code CREATE INDEX} that times out has committed its definition. */
+    /**
+     * The status of a timeout, after which a statement may have written: a {@code CREATE INDEX} that times out has
+     * committed its definition.
+     */
     private static final int TIMEOUT = 408;
 
     private final Exchange exchange;
@@ -28,7 +31,7 @@ final class Fence implements ResponseGuard {
         this.mark = term.barrier().mark();
     }
 
-    /** Returns false, and runs nothing, if the term is being released. */
+    /** Runs the handler. Returns false without running it if the term is being released. */
     boolean tryRun(Runnable handler) {
         if (kind == RouteKind.STREAM) {
             run(handler);
@@ -75,13 +78,14 @@ final class Fence implements ResponseGuard {
                 awaitBarrier(term.barrier().mark(), true);
             }
         } else if (status < 500 && kind == RouteKind.STATEMENT) {
-            // An error, such as a duplicate id, may rest on writes of other requests that the log has yet to confirm.
+            // An error, such as a duplicate id, may depend on writes of other requests that the log has yet to confirm.
             awaitBarrier(status < 400 ? mark : term.barrier().mark(), status < 400 || status == TIMEOUT);
         }
     }
 
     /**
-     * A database that closes fails even the commits that are in the log, and an import may fail between two commits.
+     * Returns whether a failed request may have written. A closing database fails even the commits that are already in
+     * the log, and an import may fail between two commits.
      */
     private boolean mayHaveWritten() {
         if (kind == RouteKind.IMPORT) {
@@ -92,8 +96,8 @@ final class Fence implements ResponseGuard {
     }
 
     /**
-     * Whether the end of a term can fail the handler after it has committed, as when an upload checks its key once
-     * more.
+     * Returns whether the end of a term can fail the handler after it has committed, as when an upload checks its key
+     * once more.
      */
     private boolean isMultiStep() {
         return (kind == RouteKind.UPLOAD || kind == RouteKind.OTHER) && RouteKind.mayWrite(exchange);

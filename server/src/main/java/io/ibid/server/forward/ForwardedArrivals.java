@@ -15,9 +15,9 @@ import io.ibid.server.sync.DeviceRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On the port for other servers: runs the requests and accepts the devices that they forward. It refuses what this
- * server does not lead, and never forwards, so forwarding cannot loop. A forwarded request is authenticated here like
- * any other.
+ * Runs the requests and accepts the devices that other servers forward to the internal port. It rejects them if this
+ * server does not lead their database, and never forwards them again, so forwarding cannot loop. A forwarded request is
+ * authenticated here like any other.
  */
 final class ForwardedArrivals implements Filter, DeviceRouter {
     private final ClusterDatabases databases;
@@ -26,7 +26,7 @@ final class ForwardedArrivals implements Filter, DeviceRouter {
         this.databases = databases;
     }
 
-    /** The first filter: gives the exchange its client's address and the forwarder's database. */
+    /** The first filter: sets the exchange's client address, and the database that the forwarder has chosen. */
     static void identify(Exchange exchange, Runnable next) {
         Headers headers = exchange.request().headers();
         if (ForwardedHeaders.isFromServer(headers)) {
@@ -38,7 +38,10 @@ final class ForwardedArrivals implements Filter, DeviceRouter {
         next.run();
     }
 
-    /** A forwarder that has yet to learn of a new database takes its host name for one of the main database. */
+    /**
+     * Returns the forwarder's choice of database, after checking it. A forwarder that has yet to learn of a new
+     * database routes its host name to the main database.
+     */
     private static String chosenDatabase(Exchange exchange) {
         String chosen =
                 exchange.request().headers().first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId());

@@ -15,7 +15,7 @@ import java.net.UnknownHostException;
 import java.util.Set;
 
 /**
- * The headers with which one server tells another whose request it forwards. They mean nothing on the port for clients.
+ * The headers with which one server tells another whose request it forwards. They are ignored on the port for clients.
  */
 final class ForwardedHeaders {
     /** {@code HOST:PORT} of the client, or {@link #SERVER}. */
@@ -24,19 +24,19 @@ final class ForwardedHeaders {
     /** The database that the forwarder has chosen. Its main database may differ from the leader's. */
     static final HeaderName DATABASE = HeaderNames.create("Ibid-Database");
 
-    /** In place of a client: the request is the other server's own. */
+    /** Replaces the client's address in a request that the other server makes itself. */
     static final String SERVER = "server";
 
     /** A value of {@code Host} that names no database. */
     static final String NO_HOST = "0.0.0.0";
 
     /**
-     * The status with which a server that does not lead the database refuses a forwarded request, before it has any
-     * effect.
+     * The status with which a server that does not lead the database rejects a forwarded request, before the request
+     * has any effect.
      */
     static final int MISDIRECTED = 421;
 
-    /** These describe one connection or the framing of one message, or are ours to set. */
+    /** Headers that describe one connection or the framing of one message, and those that the forwarder sets itself. */
     private static final Set<String> NOT_PASSED_ON = Set.of(
             "connection",
             "keep-alive",
@@ -53,7 +53,11 @@ final class ForwardedHeaders {
 
     private final boolean isExposed;
 
-    /** @param isExposed whether other machines can reach the port for clients */
+    /**
+     * Creates the headers' builder.
+     *
+     * @param isExposed whether other machines can reach the port for clients
+     */
     ForwardedHeaders(boolean isExposed) {
         this.isExposed = isExposed;
     }
@@ -62,7 +66,7 @@ final class ForwardedHeaders {
         return !NOT_PASSED_ON.contains(name.lowerCase()) && !name.lowerCase().startsWith("sec-websocket-");
     }
 
-    /** The head of a forwarded request, to which the caller adds the headers of its body. */
+    /** Builds the head of a forwarded request. The caller adds the headers that describe the body. */
     RequestHead head(String method, String target, Headers original, PeerAddress client, String databaseId) {
         RequestHead head = new RequestHead(method, target);
         for (Header header : original) {
@@ -74,8 +78,8 @@ final class ForwardedHeaders {
             head.add("Host", NO_HOST);
         }
         if (isExposed) {
-            // A leader that listens on loopback would take the client for a local one, and grant it a development
-            // login.
+            // Without this header, a leader that listens on loopback would treat the client as local, and grant it a
+            // development login.
             head.add("Via", "1.1 ibid");
         }
         return head.add(CLIENT.defaultCase(), client.toString()).add(DATABASE.defaultCase(), databaseId);
@@ -98,7 +102,7 @@ final class ForwardedHeaders {
         }
     }
 
-    /** Without the scope of an IPv6 address, which means nothing on another machine. */
+    /** Returns an address without its IPv6 scope, which means nothing on another machine. */
     static PeerAddress address(InetAddress client, int port) {
         return new PeerAddress(client.getHostAddress().split("%", 2)[0], port);
     }

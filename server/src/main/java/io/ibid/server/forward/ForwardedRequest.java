@@ -27,21 +27,21 @@ import java.util.function.BooleanSupplier;
 /**
  * Passes one request to a leader, and its response back. Confined to the connection's thread.
  *
- * <p>A small body is buffered. Any other stays with the client until the leader asks for it with 100 Continue, so a
- * request can turn to another leader until one has accepted it. Once a request that may write was sent whole, it is
- * never sent again.
+ * <p>A small body is buffered. A larger body is not read from the client until the leader asks for it with 100
+ * Continue, so the request can be redirected to another leader until one has accepted it. Once a request that may write
+ * has been sent completely, it is never sent again.
  */
 final class ForwardedRequest {
     private static final int PIECE_BYTES = 16 << 10;
     private static final byte[] LINE_END = {'\r', '\n'};
 
-    /** How far the present attempt has come. */
+    /** The progress of the current attempt. */
     private enum Phase {
-        /** The leader has not seen the request, or has refused it as misdirected. */
+        /** The leader has not seen the request, or has rejected it as misdirected. */
         UNSENT,
         /** The leader has only the head, which is enough for a route that ignores its body. */
         ANNOUNCED,
-        /** The leader lacks some of the body, which cannot be read again. */
+        /** The leader lacks a part of the body, and the parts already sent cannot be read from the client again. */
         UPLOADING,
         /** The leader may have run the request. */
         SENT,
@@ -71,10 +71,10 @@ final class ForwardedRequest {
     }
 
     /**
-     * Returns the status of the response, once the client has it.
+     * Forwards the request, and returns the status of the response once the client has it.
      *
      * @throws IOException if another attempt is safe
-     * @throws Refusal 504 if the request may have written, 503 if it has not but cannot be repeated
+     * @throws Refusal 504 if the request may have written, 503 if it has not written but cannot be repeated
      */
     int sendTo(String leader) throws IOException {
         phase = Phase.UNSENT;
@@ -119,7 +119,10 @@ final class ForwardedRequest {
                 + cause.getMessage() + ")";
     }
 
-    /** A client that leaves closes the connection to the leader, which then cancels the statement. */
+    /**
+     * Runs periodically while the leader sends nothing. If the client has disconnected, it closes the connection to the
+     * leader, which then cancels the statement.
+     */
     private void onSilence(MemberConnection connection) {
         if (phase == Phase.SENT) {
             exchange.client().beginIfSlow(sentAtNs);
@@ -185,7 +188,7 @@ final class ForwardedRequest {
         try {
             upload(connection, length);
         } catch (IOException refusedEarly) {
-            // The leader may have said why before it closed the connection.
+            // The leader may have sent an error response before it closed the connection.
             return MemberResponse.read(connection.reader());
         }
         if (phase == Phase.SENT) {
@@ -194,7 +197,10 @@ final class ForwardedRequest {
         return MemberResponse.read(connection.reader());
     }
 
-    /** Stops beyond the limit, by when the leader has refused the body. */
+    /**
+     * Copies the body to the leader. It stops once the body exceeds the limit, because the leader has rejected the body
+     * by then.
+     */
     private void upload(MemberConnection connection, long length) throws IOException {
         Limits limits = exchange.limits();
         boolean isFile = kind == RouteKind.UPLOAD || kind == RouteKind.IMPORT;
@@ -227,7 +233,10 @@ final class ForwardedRequest {
         return (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** A short body is received before its head is passed on, so that its loss can still be reported. */
+    /**
+     * Passes the response to the client. A short body is received before the head is passed on, so that its loss can
+     * still be reported with a status.
+     */
     private void relay(MemberResponse response, MemberConnections.Lease lease) throws IOException {
         long length = response.length();
         boolean hasBody = !exchange.isHead() && response.status() != 304;

@@ -29,7 +29,10 @@ final class ForwardedSocket implements WsListener {
         this.tunnel = tunnel;
     }
 
-    /** The web server does not report a broken connection; the connection's thread just ends. */
+    /**
+     * Starts to copy, and watches the connection's thread. The web server does not report a broken connection; that
+     * thread just ends.
+     */
     @Override
     public void onOpen(WsSession device) {
         Thread reading = Thread.currentThread();
@@ -46,8 +49,8 @@ final class ForwardedSocket implements WsListener {
     private void copyTo(WsSession device, Thread reading) {
         try {
             byte[] farewell = copyUntilClose(device);
-            // The JDK's client can miss the end of a connection that has no close frame. A device that does not read
-            // must not hold it up.
+            // Send a close frame, because the JDK's client can miss the end of a connection without one. A device that
+            // does not read must not block this.
             try (Watchdog timeout = new Watchdog(MEMBER_TIMEOUT_MS, reading::interrupt)) {
                 device.close(
                         farewell.length < 2
@@ -65,7 +68,10 @@ final class ForwardedSocket implements WsListener {
         }
     }
 
-    /** Returns the payload of the leader's close frame, which is empty if the tunnel broke. */
+    /**
+     * Copies the leader's frames to the device. Returns the payload of the leader's close frame, which is empty if the
+     * tunnel broke.
+     */
     private byte[] copyUntilClose(WsSession device) {
         try {
             while (true) {

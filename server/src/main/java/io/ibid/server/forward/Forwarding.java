@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * On the port for clients: runs a request here if this server leads its database, and forwards it otherwise. Precedes
- * authentication.
+ * The filter on the port for clients that runs a request locally if this server leads its database, and forwards it
+ * otherwise. Runs before authentication.
  */
 final class Forwarding implements Filter {
     private final ClusterDatabases databases;
@@ -61,8 +61,9 @@ final class Forwarding implements Filter {
     }
 
     /**
-     * A server that has missed a creation takes the new database's host name for its own. The main database then
-     * rejects every credential but the operator key, so only a request with that key pays for asking the cluster.
+     * Resolves the host name again with a fresh list of databases. A server that has missed a creation treats the new
+     * database's host name as its own. The main database then rejects every credential except the operator key, so only
+     * a request with that key needs the costly refresh.
      */
     private void resolveHostAgain(Exchange exchange) {
         String host = exchange.header(HeaderNames.HOST);

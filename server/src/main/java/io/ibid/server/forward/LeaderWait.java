@@ -4,7 +4,7 @@ import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 
 import java.util.concurrent.TimeUnit;
 
-/** The bounded wait of one request or device for a leader that can be reached. It polls, with backoff. */
+/** The bounded wait of one request or device for a reachable leader. It polls, with backoff. */
 final class LeaderWait {
     private static final long PAUSE_MS_MAX = 100;
 

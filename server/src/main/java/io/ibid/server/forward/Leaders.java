@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Takes a request or a device to the leader of its database, through changes of the leader. Thread-safe. */
+/** Routes a request or a device to the leader of its database, and follows changes of the leader. Thread-safe. */
 final class Leaders {
     private final Cluster cluster;
     private final ClusterDatabases databases;
@@ -18,9 +18,13 @@ final class Leaders {
         record Elsewhere<T>(T result) implements Found<T> {}
     }
 
-    /** Passes something to another server. */
+    /** Passes a request or a device to another server. */
     interface Attempt<T> {
-        /** @throws IOException only if it is safe to try again */
+        /**
+         * Makes one attempt.
+         *
+         * @throws IOException only if it is safe to try again
+         */
         T sendTo(String leader) throws IOException, InterruptedException;
     }
 
@@ -32,9 +36,9 @@ final class Leaders {
 
     /**
      * Waits until this server leads the database, or an attempt at another leader succeeds. A new leader is tried even
-     * after the wait has expired, since a paused predecessor may have used it up.
+     * after the wait has expired, since a paused predecessor may have used up the time.
      *
-     * @throws Refusal 503 when the wait expires or the database is halted, 404 when the database is dropped meanwhile
+     * @throws Refusal 503 if the wait expires or the database is halted, 404 if the database is dropped meanwhile
      */
     <T> Found<T> reach(String databaseId, Attempt<T> attempt) throws InterruptedException {
         LeaderWait wait = new LeaderWait();

@@ -15,8 +15,8 @@ final class MachineAddress {
     private MachineAddress() {}
 
     /**
-     * That of the machine's name, unless it is a loopback address, as on Debian. Then the first of an interface, IPv4
-     * before IPv6.
+     * Returns the address of the machine's name. If that is a loopback address, as on Debian, it returns the first
+     * address of an interface, preferring IPv4 to IPv6.
      */
     static InetAddress find() throws SocketException {
         List<InetAddress> candidates = new ArrayList<>();

@@ -5,10 +5,10 @@ import java.time.Duration;
 
 /** This server, as its {@link Cluster} sees it. Thread-safe; the calls for one database must not overlap. */
 public interface Member {
-    /** {@code HOST:PORT} of the port on which the other servers reach this one. */
+    /** Returns the {@code HOST:PORT} on which the other servers reach this one. */
     String address();
 
-    /** The URL of the port for clients. */
+    /** Returns the URL of the port for clients. */
     String url();
 
     /**
@@ -29,8 +29,8 @@ public interface Member {
     record Reply(int status, String body) {}
 
     /**
-     * Calls a route of another server with the operator's rights. That server serves it itself, whether it leads
-     * anything or not.
+     * Calls a route of another server with the operator's rights. That server handles the request itself, whether or
+     * not it leads any database.
      *
      * @param target the path and the query
      * @throws IbidException {@code cluster/unavailable} if no response comes in time

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TLS connection to another server. It blocks, which lets a forwarder know whether a request was sent: that separates
- * a safe retry from an unknown outcome. One thread reads and one writes; any thread may close it, or ask how long it
- * has been waiting.
+ * A TLS connection to another server. Its calls block, which lets a forwarder know whether a request was sent, and so
+ * distinguish a safe retry from an unknown outcome. One thread reads and one writes; any thread may close the
+ * connection, or ask how long it has been waiting.
  */
 final class MemberConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
@@ -41,7 +41,7 @@ final class MemberConnection implements AutoCloseable {
     private @Nullable SSLSocket socket;
     private Runnable onSilence = () -> {};
 
-    /** The threads that wait for the other server. */
+    /** The number of threads that are waiting for the other server. */
     private final AtomicInteger waiting = new AtomicInteger();
 
     private volatile long lastHeardNs = System.nanoTime();
@@ -85,8 +85,8 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * Runs a task in the reading thread whenever it has waited for this long; never if the period is 0. The task may
-     * throw.
+     * Runs a task on the reading thread each time a read has waited for this period. A period of 0 turns that off. The
+     * task may throw.
      */
     void whileSilent(int periodMs, Runnable task) throws IOException {
         try {
@@ -144,7 +144,9 @@ final class MemberConnection implements AutoCloseable {
         return reason == null ? failure : new IOException(reason, failure);
     }
 
-    /** Whether a thread waits for the other server, which has sent nothing since that moment. */
+    /**
+     * Returns whether a thread is waiting for the other server, and that server has sent nothing since the given time.
+     */
     boolean isSilentSince(long nanos) {
         return waiting.get() > 0 && lastHeardNs - nanos < 0;
     }
@@ -154,8 +156,8 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * Whether the other side has closed this idle connection. A request that was sent into it would have an unknown
-     * outcome.
+     * Returns whether the other server has closed this idle connection. A request that was sent into it would have an
+     * unknown outcome.
      */
     boolean isStale() {
         try {
@@ -168,13 +170,13 @@ final class MemberConnection implements AutoCloseable {
         }
     }
 
-    /** Closes the connection, and gives its threads this reason. */
+    /** Closes the connection. The threads that use it fail with this reason. */
     void abort(String reason) {
         abortReason = reason;
         close();
     }
 
-    /** Closes the plain socket: closing the TLS socket would wait for a blocked writer. */
+    /** Closes the plain socket, because closing the TLS socket would wait for a blocked writer. */
     @Override
     public void close() {
         try {

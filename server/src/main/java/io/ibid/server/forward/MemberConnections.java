@@ -21,9 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's connections to the others: a pool of idle ones, and a watch over those in use. A paused leader neither
- * responds nor closes anything, so the watch aborts each connection that waits for a server which no longer leads.
- * Thread-safe.
+ * This server's connections to the other servers: a pool of idle ones, and a watchdog for those in use. A paused leader
+ * neither responds nor closes its connections, so the watchdog aborts each connection that waits for a server which no
+ * longer leads. Thread-safe.
  */
 final class MemberConnections implements AutoCloseable {
     private static final long SWEEP_EVERY_MS = 100;
@@ -31,7 +31,7 @@ final class MemberConnections implements AutoCloseable {
     private final Cluster cluster;
     private final ClusterTls tls;
 
-    /** By address, the most recently used first. Guarded by itself. */
+    /** The idle connections by address, most recently used first. The map is its own lock. */
     private final Map<String, Deque<MemberConnection>> idle = new HashMap<>();
 
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
@@ -49,7 +49,9 @@ final class MemberConnections implements AutoCloseable {
         private final MemberConnection connection;
         private final @Nullable String databaseId;
 
-        /** Since when the other server has been silent and not the leader. Confined to the watch. */
+        /**
+         * Since when the other server has been silent while not being the leader. Confined to the watchdog's thread.
+         */
         private long suspectSinceNs = System.nanoTime();
 
         private Lease(MemberConnection connection, @Nullable String databaseId) {
@@ -61,7 +63,10 @@ final class MemberConnections implements AutoCloseable {
             return connection;
         }
 
-        /** While no leader is known, the server may yet turn out to be the leader, so it gets more time. */
+        /**
+         * Aborts the connection if its server is silent and no longer leads. While no leader is known, the server gets
+         * more time, because it may yet turn out to be the leader.
+         */
         private void abortIfSuperseded(long nowNs) {
             String leader = databaseId == null ? connection.address() : cluster.leaderOf(databaseId);
             if (connection.address().equals(leader) || !connection.isSilentSince(suspectSinceNs)) {
@@ -90,9 +95,9 @@ final class MemberConnections implements AutoCloseable {
     }
 
     /**
-     * An idle connection to a server, or a new one.
+     * Leases an idle connection to a server, or opens a new one.
      *
-     * @param databaseId that the server is expected to lead; null if the request needs no leader
+     * @param databaseId the database that the server is expected to lead; null if the request needs no leader
      */
     Lease lease(String address, @Nullable String databaseId) throws IOException {
         MemberConnection kept = takeIdle(address);
@@ -138,7 +143,7 @@ final class MemberConnections implements AutoCloseable {
         connection.close();
     }
 
-    /** The connections in use. */
+    /** Returns the number of connections in use. */
     int leased() {
         return leases.size();
     }

@@ -27,7 +27,7 @@ final class ResponseRelay {
     }
 
     /**
-     * The output is closed only after a complete body, since closing it sends the last chunk.
+     * Copies the body. The output is closed only after a complete body, since closing it sends the last chunk.
      *
      * @param betweenPieces may throw, to end the copy
      */

@@ -12,22 +12,25 @@ import java.util.Set;
 
 /** How a cluster treats the requests of a route. */
 enum RouteKind {
-    /** Needs no database and no credential, so every server serves it itself. */
+    /** The route needs no database and no credential, so every server serves it locally. */
     LOCAL,
     /**
-     * Concerns the whole server if the operator asks, who needs no leader. Other keys can only be verified by the
-     * leader.
+     * With the operator key, the route concerns the whole server and needs no leader. Other keys can be verified only
+     * by the leader.
      */
     OPERATOR,
-    /** Runs one statement or transaction. If that commits, the commit is the barrier, so the barrier comes last. */
+    /**
+     * The route runs one statement or transaction. The barrier comes after it, because its commit can serve as the
+     * barrier.
+     */
     STATEMENT,
-    /** Never ends by itself, so a release does not wait for it. */
+    /** The response never ends by itself, so a release does not wait for it. */
     STREAM,
-    /** Its body names the database. */
+    /** The request's body names the database. */
     LOGIN,
-    /** May commit several times after it has read its body. */
+    /** The route may commit several times after it has read its body. */
     IMPORT,
-    /** Has a body that may be as large as an attachment. */
+    /** The request's body may be as large as an attachment. */
     UPLOAD,
     OTHER;
 
@@ -58,8 +61,8 @@ enum RouteKind {
     }
 
     /**
-     * Whether the request could change something, so that it must not be repeated. It may parse the statement, so ask
-     * only on failure.
+     * Returns whether the request could change something, so that it must not be repeated. This may parse the
+     * statement, so call it only after a failure.
      */
     static boolean mayWrite(Exchange exchange) {
         Route route = Objects.requireNonNull(exchange.route());

@@ -6,6 +6,6 @@ import io.ibid.server.database.HostedDatabase;
 /**
  * One period in which this server leads a database.
  *
- * @param requests those that a release waits for
+ * @param requests the running requests, for which a release waits
  */
 record Term(HostedDatabase database, Barrier barrier, InFlight requests) {}

@@ -35,7 +35,11 @@ final class Tunnel implements AutoCloseable {
         this.lease = lease;
     }
 
-    /** @throws IOException if the server cannot be reached, or does not lead the database */
+    /**
+     * Opens a tunnel to the leader.
+     *
+     * @throws IOException if the server cannot be reached, or does not lead the database
+     */
     static Tunnel open(MemberConnections connections, String leader, String databaseId, RequestHead head)
             throws IOException {
         MemberConnections.Lease lease = connections.lease(leader, databaseId);
@@ -73,7 +77,7 @@ final class Tunnel implements AutoCloseable {
         lease.connection().send(Arrays.copyOf(header.array(), header.position()), payload);
     }
 
-    /** Ends the device's direction. The leader ends the other one. */
+    /** Closes the direction from the device to the leader. The leader closes the other direction. */
     void finish() throws IOException {
         send(
                 WsOpCode.CLOSE,

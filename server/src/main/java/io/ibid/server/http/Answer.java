@@ -4,15 +4,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a request came to: a head, rows and a tail, sent one after the other. Whoever has it closes it. */
+/** The response to a request: a head, rows and a tail, which are sent in that order. Its owner closes it. */
 public interface Answer extends AutoCloseable {
 
-    /** The answer to a statement that failed, or was not run. */
+    /** Returns the response to a statement that failed, or was not run. */
     static Answer failed(QueryType type, Failure failure) {
         return new StatementAnswer(Summary.failed(type, failure), null);
     }
 
-    /** Of HTTP. */
+    /** Returns the HTTP status. */
     int status();
 
     Map<String, String> headers();
@@ -22,7 +22,7 @@ public interface Answer extends AutoCloseable {
     @Nullable
     Spool rows();
 
-    /** The same pieces at each call. */
+    /** Writes the tail. Every call yields the same pieces. */
     void tail(Format format, Consumer<byte[]> pieces);
 
     @Override

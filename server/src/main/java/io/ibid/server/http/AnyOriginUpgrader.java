@@ -13,8 +13,8 @@ import io.helidon.webserver.websocket.WsUpgrader;
 import java.util.Optional;
 
 /**
- * Upgrades to a WebSocket whatever origin the {@link UpgradeGuard} has let pass. The web server's own list of origins
- * knows no wildcard.
+ * Upgrades to a WebSocket for any origin that the {@link UpgradeGuard} has accepted. The web server's own list of
+ * origins has no wildcard.
  */
 final class AnyOriginUpgrader implements Http1RoutedUpgrader {
     @Override

@@ -3,7 +3,7 @@ package io.ibid.server.http;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that implements only the read of a block. */
+/** A stream whose subclasses implement only the read of a block. */
 public abstract class BlockInputStream extends InputStream {
     @Override
     public abstract int read(byte[] bytes, int offset, int length) throws IOException;

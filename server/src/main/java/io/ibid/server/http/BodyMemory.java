@@ -3,9 +3,9 @@ package io.ibid.server.http;
 /** The memory for the body of one request. Confined to the request's thread. */
 public interface BodyMemory extends AutoCloseable {
     /**
-     * Reserves memory for a buffer of this size, in place of any smaller one.
+     * Reserves memory for a buffer of this size, replacing any smaller reservation.
      *
-     * @throws Refusal 429 or 503 if there is none in time
+     * @throws Refusal 429 or 503 if no memory becomes free in time
      */
     void cover(int bytes) throws InterruptedException;
 

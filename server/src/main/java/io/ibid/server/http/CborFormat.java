@@ -13,13 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CBOR: the map of {@link JsonFormat} in canonical encoding. Its keys stand in the order of their encoded bytes, so the
- * head holds {@code error} and the tail the rest; lengths are known in the head because it is made after the rows.
+ * CBOR: the map of {@link JsonFormat} in canonical encoding. Keys are ordered by their encoded bytes, so the head holds
+ * {@code error}, and the tail holds the members after the rows. The head can contain lengths because it is built after
+ * the rows.
  */
 final class CborFormat implements Format {
     private static final int ARRAY = 0x80;
     private static final int MAP = 0xA0;
-    /** The tag 55799, which only says that CBOR follows. */
+    /** The tag 55799, which only marks the data as CBOR. */
     private static final byte[] SELF_DESCRIBED = {(byte) 0xD9, (byte) 0xD9, (byte) 0xF7};
 
     @Override
@@ -129,7 +130,7 @@ final class CborFormat implements Format {
         Cbor.write(out, Value.of(name));
     }
 
-    /** The head of a definite-length array or map. */
+    /** Writes the head of a definite-length array or map. */
     private static void prefix(ByteWriter out, int type, int count) {
         if (count < 24) {
             out.u8(type | count);

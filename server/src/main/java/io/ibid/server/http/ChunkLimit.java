@@ -12,9 +12,9 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of a chunked body. The web server buffers each chunk whole before anybody can read from it, even in
- * a body that it only skips, so a client without a key could fill the heap. This class peeks at the size of each chunk
- * first, and accepts a large one only if a handler has asked for a large body. The state belongs to the connection's
+ * Bounds the memory of a chunked body. The web server buffers each chunk completely before it can be read, even in a
+ * body that it only skips, so a client without a key could fill the heap. This class peeks at the size of each chunk
+ * first, and accepts a large chunk only if a handler has asked for a large body. The state belongs to the connection's
  * thread.
  */
 final class ChunkLimit {
@@ -30,12 +30,12 @@ final class ChunkLimit {
         this.connection = connection;
     }
 
-    /** A request begins on this connection. */
+    /** Resets the limit when a request begins on this connection. */
     static void reset(DataReader connection, boolean isChunked) {
         CURRENT.set(isChunked ? new ChunkLimit(connection) : null);
     }
 
-    /** A handler is about to read a body of up to this size. */
+    /** Announces that a handler is about to read a body of up to this size. */
     static void expect(long bytes) {
         ChunkLimit limit = CURRENT.get();
         if (limit != null) {
@@ -70,11 +70,11 @@ final class ChunkLimit {
         return size;
     }
 
-    /** Closing it leaves the body open, whose own close would read the next chunk. */
+    /** The checked body. Closing it leaves the source open, because closing the source would read the next chunk. */
     private final class Chunks extends BlockInputStream {
         private final InputStream body;
 
-        /** Of the current chunk; negative after the last one. */
+        /** The unread bytes of the current chunk; negative after the last chunk. */
         private long unreadBytes;
 
         Chunks(InputStream body) {

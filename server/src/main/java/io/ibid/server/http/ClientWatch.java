@@ -7,13 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the client of the running request still is there.
+ * Detects that the client of the running request has disconnected.
  *
- * <p>While a statement runs nobody reads from its connection, so nobody would learn of its end. A watch reads ahead: a
- * virtual thread waits for the first byte after the request, which does not come before the answer, or for the end.
- * Such a reader cannot be called back, so a connection that was watched must be closed after its answer. A handler has
- * no way to its connection, but a connection listener does, and it is called in the connection's own thread before each
- * request.
+ * <p>While a statement runs, no thread reads from its connection, so the end of the connection would go unnoticed. A
+ * watch therefore reads ahead: a virtual thread waits for the end of the stream, or for the first byte after the
+ * request, which a client does not send before the response. That read cannot be cancelled, so a connection that was
+ * watched must be closed after its response.
+ *
+ * <p>A handler has no access to its connection. A connection listener does, and it is called on the connection's own
+ * thread before each request, so it stores the connection in a thread-local.
  */
 public final class ClientWatch {
     /** How often a waiting request checks its client, its credential and its deadline. */
@@ -25,7 +27,7 @@ public final class ClientWatch {
     private boolean watching;
     private volatile boolean gone;
 
-    /** Notes which connection the calling thread serves. */
+    /** Records which connection the calling thread serves. */
     public static void serve(ConnectionContext connection) {
         CONNECTIONS.set(connection);
     }
@@ -34,14 +36,14 @@ public final class ClientWatch {
         this.connection = connection;
     }
 
-    /** A watch over the connection that the calling thread serves; it does not begin by itself. */
+    /** Returns a watch over the connection that the calling thread serves. The watch has not begun yet. */
     public static ClientWatch current() {
         return new ClientWatch(CONNECTIONS.get());
     }
 
     /**
-     * Begins to watch only after a long wait. Otherwise a busy server would make all its clients reconnect, and become
-     * busier.
+     * Begins to watch, but only after a long wait. Otherwise a busy server would make all its clients reconnect, and
+     * become even busier.
      */
     public void beginIfSlow(long waitingSinceNs) {
         if (ServerThreshold.HTTP_CLIENT_WATCH_MS.isReachedBy(
@@ -67,14 +69,14 @@ public final class ClientWatch {
     }
 
     /**
-     * The bytes that the web server has read from the connection and not consumed. Any thread; the result may be out of
-     * date.
+     * Returns how many bytes the web server has read from the connection and not consumed. Any thread may call this,
+     * and the result may be out of date.
      */
     public int bufferedBytes() {
         return connection == null ? 0 : connection.dataReader().available();
     }
 
-    /** Whether the connection has to be closed after the answer. */
+    /** Returns whether the watch has begun, in which case the connection must be closed after the response. */
     public boolean hasBegun() {
         return watching;
     }

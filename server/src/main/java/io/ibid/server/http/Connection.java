@@ -26,12 +26,16 @@ public final class Connection {
         this.channel = channel;
     }
 
-    /** The connection that the calling thread serves; null if it was closed before its first request. */
+    /** Returns the connection that the calling thread serves, or null if it was closed before its first request. */
     public static @Nullable Connection current() {
         return CURRENT.get();
     }
 
-    /** @param release gives the share back, at {@link #unclaim} or the next claim */
+    /**
+     * Claims the connection for a credential.
+     *
+     * @param release releases the credential's share, at {@link #unclaim} or the next claim
+     */
     public void claim(Runnable release) {
         run(claim.getAndSet(release));
         if (!channel.isOpen()) {
@@ -49,7 +53,7 @@ public final class Connection {
         }
     }
 
-    /** A connection is idle until the header of its next request is complete. */
+    /** Marks the connection as idle or busy. It is idle until the header of its next request is complete. */
     void setIdle(boolean idle) {
         isIdle = idle;
         sinceNs = System.nanoTime();
@@ -59,7 +63,7 @@ public final class Connection {
         return isIdle;
     }
 
-    /** When it last became idle or busy. */
+    /** Returns when the connection last became idle or busy. */
     long sinceNs() {
         return sinceNs;
     }

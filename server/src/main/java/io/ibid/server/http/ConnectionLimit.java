@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps connections from using up the process's file descriptors. The store needs some, and the web server stops
- * listening for good when it cannot accept a connection. {@link Connections} keeps a port below the limit.
+ * listening permanently when it cannot accept a connection. {@link Connections} keeps a port below the limit.
  */
 final class ConnectionLimit {
     /** The web server's value for no limit. */
@@ -19,7 +19,10 @@ final class ConnectionLimit {
 
     private ConnectionLimit() {}
 
-    /** Only Linux reports the limit without the module {@code jdk.management}, which a trimmed runtime lacks. */
+    /**
+     * Returns this process's limit of connections. Only Linux reports the limit of descriptors without the module
+     * {@code jdk.management}, which a trimmed runtime lacks.
+     */
     static int ofProcess() {
         try {
             return of(Files.readString(Path.of("/proc/self/limits")));
@@ -28,7 +31,7 @@ final class ConnectionLimit {
         }
     }
 
-    /** @param limits the text of {@code /proc/self/limits} */
+    /** Computes the limit of connections from the contents of {@code /proc/self/limits}. */
     static int of(String limits) {
         Matcher softLimit = OPEN_FILES.matcher(limits);
         if (!softLimit.find()) {

@@ -14,12 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open connections of one port. At its limit the web server would accept no more, not even the operator's. So
- * shortly before the limit, each new connection evicts one that is not {@linkplain Connection#claim claimed}, and
- * admission control leaves enough of them unclaimed.
+ * The open connections of one port. At its limit the web server would accept no more connections, not even the
+ * operator's. So shortly before the limit, each new connection evicts one that is not
+ * {@linkplain Connection#claim claimed}, and admission control leaves enough connections unclaimed.
  */
 public final class Connections {
-    /** A younger connection may be about to send its request. */
+    /**
+     * How long a connection must be idle to be evicted first. Sooner than that, it may be about to send its request.
+     */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int PRUNED_MIN = 64;
@@ -27,12 +29,12 @@ public final class Connections {
     private final int max = max();
 
     /**
-     * By remote address. The web server does not report the end of a connection, so closed ones stay until they are
-     * pruned.
+     * The connections by remote address. The web server does not report the end of a connection, so closed ones stay
+     * until they are pruned.
      */
     private final Map<SocketAddress, Connection> accepted = new ConcurrentHashMap<>();
 
-    /** The accepting thread only. */
+    /** The number of entries at which closed connections are pruned. Confined to the accepting thread. */
     private int pruneAt;
 
     Connections() {}
@@ -44,12 +46,12 @@ public final class Connections {
                 : Math.min(ofProcess, HTTP_CONNECTIONS.intValue());
     }
 
-    /** The connections that are kept free, and twice as many stay unclaimed. */
+    /** Returns how many connections are kept free. Twice as many stay unclaimed. */
     private static int headroom(int max) {
         return Math.max(4, max / 64);
     }
 
-    /** How many connections the credentials may claim together. */
+    /** Returns how many connections the credentials may claim together. */
     public static int claimableMax() {
         return max() - 3 * headroom(max());
     }
@@ -69,7 +71,7 @@ public final class Connections {
         }
     }
 
-    /** Prefers an idle connection to one that is logging in or being forwarded, and otherwise takes the oldest. */
+    /** Evicts the oldest unclaimed connection, preferring an idle one to one that is logging in or being forwarded. */
     private void evictOne() {
         long now = System.nanoTime();
         accepted.values().stream()
@@ -80,7 +82,7 @@ public final class Connections {
                 .ifPresent(Connection::evict);
     }
 
-    /** The connection's thread. The header of a request has arrived. */
+    /** Called on the connection's thread when the header of a request has arrived. */
     void onRequest(SocketAddress remote) {
         Connection connection = Connection.current();
         if (connection == null) {
@@ -92,7 +94,7 @@ public final class Connections {
         }
     }
 
-    /** The connection's thread. The response is sent. */
+    /** Called on the connection's thread when the response has been sent. */
     static void onResponse() {
         Connection connection = Connection.current();
         if (connection != null) {
@@ -101,8 +103,8 @@ public final class Connections {
     }
 
     /**
-     * The options for the web server. Applying them is its only call between accepting a connection and reading from
-     * it.
+     * Wraps the web server's socket options to learn of each new connection. Applying the options is the web server's
+     * only callback between accepting a connection and reading from it.
      */
     SocketOptions watching(SocketOptions options) {
         return new Watching(options, this);

@@ -3,15 +3,15 @@ package io.ibid.server.http;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The moment at which a request has taken too long. */
+/** The moment at which a request times out. */
 public record Deadline(Duration limit, long atNanos) {
 
-    /** With the default time limit. */
+    /** Returns a deadline with the default time limit. */
     public static Deadline ofRequest() {
         return ofRequest(Limits.DEFAULT);
     }
 
-    /** For a request whose body has just been read. */
+    /** Returns the deadline of a request whose body has just been read. */
     public static Deadline ofRequest(Limits limits) {
         Duration limit = Duration.ofMillis(limits.timeoutMs().startTimer());
         return new Deadline(limit, System.nanoTime() + limit.toNanos());
@@ -21,7 +21,7 @@ public record Deadline(Duration limit, long atNanos) {
         return remainingMs() <= 0;
     }
 
-    /** Rounded up, so that 0 means passed. */
+    /** Returns the remaining time, rounded up, so that 0 means that the deadline has passed. */
     public long remainingMs() {
         return TimeUnit.NANOSECONDS.toMillis(atNanos - System.nanoTime() + 999_999);
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A response of server-sent events, each one line of JSON. It is the last response of its connection. Confined to the
- * connection's thread. Every method throws {@link CloseConnectionException} when the client has left or has stopped
- * reading.
+ * connection's thread. Every method throws {@link CloseConnectionException} when the client has disconnected or has
+ * stopped reading.
  */
 public final class EventStream {
     private static final byte[] DATA = "data: ".getBytes(StandardCharsets.UTF_8);
@@ -53,7 +53,7 @@ public final class EventStream {
         finish(END_OF_EVENT);
     }
 
-    /** Sends a comment, which keeps proxies from closing the connection and finds a client that has vanished. */
+    /** Sends a comment, which keeps proxies from closing the connection, and detects a client that has vanished. */
     public void sendHeartbeat() {
         finish(HEARTBEAT);
     }

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Why a request was not served: what the client gets as {@code error}.
+ * Why a request was not served. The client receives it as {@code error}.
  *
- * @param status of HTTP
- * @param code stable, like {@code query/invalid}
- * @param description one sentence that names the thing
- * @param headers to send along, like {@code Allow}
+ * @param status the HTTP status
+ * @param code a stable code, like {@code query/invalid}
+ * @param description one sentence that names the object and the cause
+ * @param headers additional response headers, like {@code Allow}
  */
 public record Failure(int status, String code, String description, Map<String, String> headers) {
 
@@ -35,12 +35,15 @@ public record Failure(int status, String code, String description, Map<String, S
         return new Failure(status, code, description, Map.copyOf(all));
     }
 
-    /** A credential is missing or invalid, or lacks a right. Ditto's API answers all three with 401. */
+    /**
+     * Returns the failure for a credential that is missing, is invalid or lacks a right. Ditto's API responds to all
+     * three with 401.
+     */
     public static Failure unauthorized(String description) {
         return new Failure(401, ErrorCode.AUTHENTICATION_FAILED.text(), description).with("WWW-Authenticate", "Bearer");
     }
 
-    /** The request has had no effect, and may be sent again. */
+    /** Returns the failure of a request that has had no effect, and may be sent again. */
     public static Failure unavailable(String problem) {
         return new Failure(
                         503,
@@ -49,7 +52,7 @@ public record Failure(int status, String code, String description, Map<String, S
                 .with("Retry-After", "1");
     }
 
-    /** The request may have taken effect. */
+    /** Returns the failure of a request that may have taken effect. */
     public static Failure outcomeUnknown(String problem) {
         return new Failure(
                 504,
@@ -58,7 +61,7 @@ public record Failure(int status, String code, String description, Map<String, S
                         + "; the outcome is unknown, so check whether the request has taken effect before you repeat it");
     }
 
-    /** The client is over its share or its rate. The request has had no effect. */
+    /** Returns the failure for a client that has exceeded its share or its rate. The request has had no effect. */
     public static Failure tooManyRequests(String description, long retrySeconds) {
         return new Failure(429, "http/too-many-requests", description).with("Retry-After", Long.toString(retrySeconds));
     }
@@ -75,7 +78,7 @@ public record Failure(int status, String code, String description, Map<String, S
         return new Refusal(this);
     }
 
-    /** What an exception of the database means over HTTP. Failures that are not the client's are logged. */
+    /** Maps an exception of the database to an HTTP failure. Failures that the client has not caused are logged. */
     public static Failure of(Throwable cause, Deadline deadline) {
         if (cause instanceof Refusal refusal) {
             return refusal.failure();
@@ -112,7 +115,7 @@ public record Failure(int status, String code, String description, Map<String, S
                 "the request timed out after " + deadline.limit().toSeconds() + " s");
     }
 
-    /** A limit of so many bytes, for a description. */
+    /** Formats a number of bytes for a description. */
     public static String size(long bytes) {
         return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " bytes";
     }

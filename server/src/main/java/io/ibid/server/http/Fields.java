@@ -21,7 +21,10 @@ public final class Fields {
         return new IbidException(ErrorCode.VALIDATION, cause);
     }
 
-    /** Ignoring a misspelled {@code condition} would send every document. */
+    /**
+     * Rejects any other field. Ignoring a misspelled {@code condition}, for example, would make a feed send every
+     * document.
+     */
     public void allowOnly(String... names) {
         for (int i = 0; i < fields.size(); i++) {
             if (!List.of(names).contains(fields.name(i))) {
@@ -49,7 +52,7 @@ public final class Fields {
         return has(name) ? text(name) : null;
     }
 
-    /** One string or a list of strings; empty if absent. */
+    /** Returns a field that is one string or a list of strings. The list is empty if the field is absent. */
     public List<String> texts(String name) {
         List<Value> values =
                 get(name) instanceof Value.Array(List<Value> list) ? list : has(name) ? List.of(get(name)) : List.of();
@@ -69,7 +72,7 @@ public final class Fields {
         return fallback;
     }
 
-    /** False if absent. */
+    /** Returns a boolean field, or false if it is absent. */
     public boolean flag(String name) {
         if (has(name) && !(get(name) instanceof Value.Bool)) {
             throw invalid("\"" + name + "\" must be true or false");

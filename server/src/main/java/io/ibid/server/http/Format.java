@@ -8,44 +8,54 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How bodies and answers are written. An answer is its head, its rows and its tail, one after the other. */
+/**
+ * The encoding of request bodies and responses. A response consists of its head, its rows and its tail, in that order.
+ */
 public sealed interface Format permits JsonFormat, CborFormat {
 
     Format JSON = new JsonFormat();
     Format CBOR = new CborFormat();
 
-    /** A media range up to its parameter {@code q}. */
+    /** Matches a media range up to its parameter {@code q}. */
     Pattern QUALITY = Pattern.compile("[^,]*;\\s*q=(\\d(\\.\\d*)?)");
 
     String mediaType();
 
-    /** @throws io.ibid.core.value.MalformedException saying what is wrong and where */
+    /**
+     * Parses a body.
+     *
+     * @throws io.ibid.core.value.MalformedException with the error and its position
+     */
     Value parse(byte[] body, ParseBudget budget);
 
-    /** An encoder for the rows of one answer; confined to the thread that runs its statement. */
+    /** Returns an encoder for the rows of one response. It is confined to the thread that runs the statement. */
     RowEncoder rows();
 
     byte[] head(Summary summary);
 
-    /** In pieces of about {@code HTTP_IDS_PIECE_BYTES}, since it may name millions of ids. */
+    /** Writes the tail in pieces of about {@code HTTP_IDS_PIECE_BYTES}, since it may list millions of ids. */
     void tail(Summary summary, Consumer<byte[]> pieces);
 
     byte[] encode(Value value);
 
     /**
-     * What stands before the rows of an object that has these members, at least one, and then a list of so many rows.
+     * Returns the bytes before the rows of an object that has these members, at least one, and then a list of
+     * {@code count} rows.
      */
     byte[] openList(Value.Struct members, String name, int count);
 
-    /** What stands after those rows. */
+    /** Writes the bytes after the rows of {@link #openList}. */
     void closeList(Consumer<byte[]> pieces);
 
-    /** Encodes one row after the other, with what stands between them. */
+    /** Encodes consecutive rows, including the separators between them. */
     interface RowEncoder {
         byte[] encode(Row row);
     }
 
-    /** The format of a body by its {@code Content-Type}, JSON when there is none, null when it is neither. */
+    /**
+     * Returns the format of a body by its {@code Content-Type}: JSON if there is no such header, and null for an
+     * unsupported type.
+     */
     static @Nullable Format ofContentType(@Nullable String header) {
         if (header == null || header.isBlank()) {
             return JSON;
@@ -65,8 +75,8 @@ public sealed interface Format permits JsonFormat, CborFormat {
     }
 
     /**
-     * The format of the answer: CBOR when {@code Accept} gives it a higher quality than JSON, or the same and names it
-     * first.
+     * Returns the format of the response. It is CBOR if {@code Accept} gives CBOR a higher quality than JSON, or gives
+     * both the same and names CBOR first.
      */
     static Format ofAccept(@Nullable String header) {
         String accept = header == null ? "" : header.toLowerCase(Locale.ROOT);
@@ -80,7 +90,10 @@ public sealed interface Format permits JsonFormat, CborFormat {
         return cbor > json || (cbor == json && cbor > 0 && (jsonAt < 0 || cborAt < jsonAt)) ? CBOR : JSON;
     }
 
-    /** The quality of the media range at this position of an {@code Accept} header; 0 for a negative position. */
+    /**
+     * Returns the quality of the media range at this position of an {@code Accept} header, or 0 for a negative
+     * position.
+     */
     private static double quality(String accept, int at) {
         if (at < 0) {
             return 0;

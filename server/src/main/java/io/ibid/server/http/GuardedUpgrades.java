@@ -11,10 +11,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a guard about each request for a WebSocket. It also informs the read timeout and the connections, because the
+ * Passes each request for a WebSocket to a guard. It also notifies the read timeout and the connections, because the
  * web server supports only one listener.
  *
- * @param queue null if connections have waited in it before their TLS handshake
+ * @param queue null if connections have already waited in the queue before their TLS handshake
  */
 record GuardedUpgrades(
         ReadTimeout readTimeout,

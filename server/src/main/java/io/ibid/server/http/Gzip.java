@@ -17,12 +17,12 @@ public final class Gzip {
 
     private Gzip() {}
 
-    /** Whether a response is long enough to gain from compression. */
+    /** Returns whether a response is long enough to benefit from compression. */
     public static boolean isWorthwhile(long length) {
         return HTTP_GZIP_RESPONSE_BYTES.isReachedBy(length);
     }
 
-    /** Whether an {@code Accept-Encoding} header allows gzip, by name or else by {@code *}. */
+    /** Returns whether an {@code Accept-Encoding} header allows gzip, by name or else by {@code *}. */
     public static boolean isAccepted(@Nullable String acceptEncoding) {
         if (acceptEncoding == null) {
             return false;

@@ -14,9 +14,9 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the web server accept request bodies with {@code Content-Encoding: gzip}, and pass them on as they are. Only a
- * handler that reads a body inflates it, so a refused request costs no more than its compressed bytes. Responses are
- * left to {@link Gzip}: the web server would compress event streams and ranges too.
+ * Makes the web server accept request bodies with {@code Content-Encoding: gzip}, and pass them on unchanged. Only a
+ * handler that reads a body inflates it, so a rejected request costs no more than its compressed bytes. Responses are
+ * left to {@link Gzip}, because the web server would compress event streams and ranges too.
  */
 final class GzipDecoding implements ContentEncoding {
     static final Set<String> NAMES = Set.of("gzip", "x-gzip");
@@ -71,7 +71,7 @@ final class GzipDecoding implements ContentEncoding {
         return "gzip";
     }
 
-    /** Reads the body to its very end, and refuses damaged data with 400. */
+    /** Reads the body to its very end, and rejects damaged data with 400. */
     private static final class Inflating extends BlockInputStream {
         private final InputStream compressed;
         private @Nullable InputStream inflated;

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An open HTTP port: the web server and its limits. */
 public final class HttpEndpoint implements AutoCloseable {
-    /** For a fleet that reconnects at once. The kernel lowers it to its own limit. */
+    /**
+     * The length of the accept queue, large enough for a fleet that reconnects at once. The kernel lowers it to its own
+     * limit.
+     */
     private static final int BACKLOG = 16_384;
 
     private final WebServer server;
@@ -41,11 +44,13 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * @param port 0 for any free one
+     * Opens the port.
+     *
+     * @param port 0 for any free port
      * @param certificates null for plain HTTP
-     * @param requests handles every request but the WebSocket upgrades that {@code sockets} accepts
-     * @param backlog the most tasks that wait for the loop of any database; handshakes wait while it is long
-     * @throws IbidException {@code transport/listen-failed} when the port cannot be had
+     * @param requests handles every request except the WebSocket upgrades that {@code sockets} accepts
+     * @param backlog supplies the longest queue of tasks in any database's loop; handshakes wait while it is long
+     * @throws IbidException {@code transport/listen-failed} if the port cannot be bound
      */
     public static HttpEndpoint open(
             String host,
@@ -78,15 +83,16 @@ public final class HttpEndpoint implements AutoCloseable {
                 .shutdownHook(false)
                 .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
-                // Half a request line counts as idle too; what comes after it is the business of ReadTimeout.
+                // A connection with an incomplete request line counts as idle too. ReadTimeout covers the rest of a
+                // request.
                 .idleConnectionTimeout(timeout)
                 .idleConnectionPeriod(ReadTimeout.period(timeout))
-                // A guard for a single huge chunk only; what is above our own limit gets a better answer from
-                // RequestBody.
+                // This guards only against a single huge chunk. RequestBody gives a better error for a body above our
+                // own limit.
                 .maxPayloadSize(limits.payloadBytes().value())
                 .contentEncoding(GzipDecoding.context())
-                // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
-                // without a word on whoever speaks neither.
+                // Otherwise the web server finds HTTP a second time and chooses between the two protocols by the first
+                // line. It then closes the connection of a client that speaks neither, without a response.
                 .protocolsDiscoverServices(false)
                 .addConnectionSelector(Http1ConnectionSelector.builder()
                         .config(http)
@@ -111,15 +117,18 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * By default the web server forbids Java deserialization in the whole process, which belongs to the application
-     * that embeds Ibid.
+     * Keeps the web server from forbidding Java deserialization in the whole process, as it does by default. That
+     * decision belongs to the application that embeds Ibid.
      */
     private static void keepSerialFilter() {
         System.getProperties().putIfAbsent("helidon.serialFilter.missing.action", "IGNORE");
         System.getProperties().putIfAbsent("helidon.serialFilter.failure.action", "IGNORE");
     }
 
-    /** The web server logs why it cannot listen, and continues; so find out before. */
+    /**
+     * Checks in advance that the address can be bound, because the web server only logs why it cannot listen, and
+     * continues.
+     */
     private static void requireFree(InetAddress address, String host, int port) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -149,7 +158,7 @@ public final class HttpEndpoint implements AutoCloseable {
         return host;
     }
 
-    /** The port in use, also when any free one was asked for. */
+    /** Returns the bound port, also if port 0 was requested. */
     public int port() {
         return server.port();
     }

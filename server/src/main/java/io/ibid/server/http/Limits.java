@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Limits(Limit bodyBytes, Limit resultBytes, Limit attachmentBytes, Limit timeoutMs) {
     public static final Limits DEFAULT = of(null, null, null, null);
 
-    /** Null stands for the default. */
+    /** Creates limits, in which null stands for the default. */
     public static Limits of(
             @Nullable Long bodyBytes,
             @Nullable Long resultBytes,
@@ -25,18 +25,18 @@ public record Limits(Limit bodyBytes, Limit resultBytes, Limit attachmentBytes, 
                 new Limit(HTTP_REQUEST_TIMEOUT_MS, timeoutMs));
     }
 
-    /** The size of a multipart form around the largest attachment. */
+    /** Returns the size of a multipart form that holds the largest attachment. */
     public Limit formBytes() {
         return new Limit(HTTP_FORM_OVERHEAD_BYTES, attachmentBytes.value() + HTTP_FORM_OVERHEAD_BYTES.value());
     }
 
-    /** The size at which any body is cut off, also one that was refused and is only being skipped. */
+    /** Returns the size at which any body is cut off, even one that was rejected and is only being skipped. */
     Limit payloadBytes() {
         return new Limit(
                 HTTP_BODY_BYTES, Math.max(4 * bodyBytes.value(), 2 * formBytes().value()));
     }
 
-    /** The failure of a body that exceeds its limit. */
+    /** Returns the failure of a body that exceeds its limit. */
     public Failure bodyTooLarge() {
         return tooLarge("body", bodyBytes);
     }

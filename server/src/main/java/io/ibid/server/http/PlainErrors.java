@@ -10,8 +10,8 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other
- * failure.
+ * Gives the errors that the web server detects itself, such as a broken request line or an overlong header, the same
+ * body as any other failure.
  */
 final class PlainErrors implements DirectHandler {
 
@@ -40,7 +40,8 @@ final class PlainErrors implements DirectHandler {
             ServerResponseHeaders headers,
             @Nullable String message) {
         if (type == EventType.INTERNAL_ERROR && readTimeout.isHeaderAwaited()) {
-            // There the web server takes the end of the stream for an error of its own, and logs its stack.
+            // In a header, the web server treats the end of the stream as an internal error, and would log a stack
+            // trace.
             throw new CloseConnectionException("the client disconnected in the middle of a header");
         }
         Failure failure = failure(request, status, message);

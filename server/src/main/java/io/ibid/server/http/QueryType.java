@@ -1,10 +1,10 @@
 package io.ibid.server.http;
 
-/** What a statement does, as answers name it in {@code queryType}. */
+/** The kind of a statement, as responses name it in {@code queryType}. */
 public enum QueryType {
     SELECT("select"),
     MUTATION("mutation"),
-    /** It failed before its kind was known. */
+    /** The statement failed before its kind was known. */
     UNKNOWN("unknown");
 
     private final String text;

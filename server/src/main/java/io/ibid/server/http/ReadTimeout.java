@@ -21,23 +21,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Closes connections on which a request stops half-way; the web server would wait for ever. To look now and then at the
- * threads that wait for their clients costs less than a timer for each request.
+ * Closes connections on which a request stalls, because the web server would wait forever. Checking the waiting threads
+ * periodically costs less than a timer for each request.
  */
 final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseable {
-    /** When each thread that waits has waited long enough, by {@link System#nanoTime}. */
+    /** The deadline of each thread that waits for its client, by {@link System#nanoTime}. */
     private final ConcurrentMap<Thread, Long> ends = new ConcurrentHashMap<>();
 
     private final Duration silence;
     private final Thread watch;
 
-    /** @param silence for a whole header, and for each part of a body */
+    /**
+     * Starts the thread that checks the deadlines.
+     *
+     * @param silence the timeout for a whole header, and for each part of a body
+     */
     ReadTimeout(Duration silence) {
         this.silence = silence;
         this.watch = Thread.ofVirtual().name("http-read-timeout").start(this::watch);
     }
 
-    /** How often to look for those who are late. */
+    /** Returns how often the deadlines are checked. */
     static Duration period(Duration silence) {
         return silence.dividedBy(15);
     }
@@ -68,7 +72,7 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
         ends.remove(Thread.currentThread());
     }
 
-    /** Whether the calling thread has the first line of a request, but not all of its header. */
+    /** Returns whether the calling thread has the first line of a request, but not all of its header. */
     boolean isHeaderAwaited() {
         return ends.containsKey(Thread.currentThread());
     }
@@ -89,8 +93,8 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
     }
 
     /**
-     * The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding
-     * that means none.
+     * Normalizes headers for the web server, which matches the protocol of an upgrade and encodings case-sensitively,
+     * and rejects even the encoding {@code identity}.
      */
     private static void normalize(WritableHeaders<?> headers) {
         headers.first(HeaderNames.UPGRADE)

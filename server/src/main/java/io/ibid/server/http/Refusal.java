@@ -5,7 +5,7 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.RequestException;
 import io.helidon.http.Status;
 
-/** Ends a request with a {@link Failure}. Flow, not an accident: it has no stack trace. */
+/** Ends a request with a {@link Failure}. This is normal control flow, so the exception has no stack trace. */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ public final class Refusal extends RuntimeException {
         return failure;
     }
 
-    /** This refusal in the form that the web server sends in place of a WebSocket upgrade. */
+    /** Converts this exception to the form that the web server sends in place of a WebSocket upgrade. */
     public RequestException ofUpgrade() {
         RequestException.Builder refused = RequestException.builder()
                 .type(DirectHandler.EventType.OTHER)

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the body of a request, up to a limit. */
 public final class RequestBody {
-    /** The rest of a refused body. It is kept in the request's context until the response is sent. */
+    /** The unread rest of a rejected body. It is kept in the request's context until the response is sent. */
     private record Unread(InputStream in) {}
 
     /** A body that was read ahead, still compressed. It is kept in the request's context. */
@@ -25,13 +25,13 @@ public final class RequestBody {
 
     private RequestBody() {}
 
-    /** A body as it was sent, still compressed. Every failure of the client is a {@link Refusal}. */
+    /** A body as it was sent, still compressed. Every failure that the client causes is a {@link Refusal}. */
     public interface Raw {
-        /** As {@link InputStream#read(byte[])}. */
+        /** Works like {@link InputStream#read(byte[])}. */
         int read(byte[] piece);
     }
 
-    /** Negative if the body is chunked. */
+    /** Returns the length that the request declares, or a negative number if the body is chunked. */
     public static long declaredLength(ServerRequest request) {
         return request.headers().contains(HeaderNames.TRANSFER_ENCODING)
                 ? -1
@@ -53,20 +53,20 @@ public final class RequestBody {
         }
     }
 
-    /** Reads any body ahead, as {@link #stream} would read it. */
+    /** Reads any body ahead, with the limits of {@link #stream}. */
     public static void buffer(ServerRequest request, Limit limit, Supplier<Failure> tooLarge)
             throws InterruptedException {
         request.context().register(new Buffered(stream(request, limit, tooLarge, false, InputStream::readAllBytes)));
     }
 
-    /** The body that was read ahead; null if there is none. */
+    /** Returns the body that was read ahead, or null. */
     public static byte @Nullable [] buffered(ServerRequest request) {
         return request.context().get(Buffered.class).map(Buffered::bytes).orElse(null);
     }
 
     /**
-     * The body will not be read. If the connection is closed after the response, it is discarded first, unless the
-     * client holds it back.
+     * Declares that the body will not be read. If the connection is closed after the response, the body is discarded
+     * first, unless the client is waiting for 100 Continue.
      */
     public static void refuse(ServerRequest request) {
         if (!request.headers().contains(HeaderValues.EXPECT_100)) {
@@ -74,7 +74,10 @@ public final class RequestBody {
         }
     }
 
-    /** Opens a body to pass it on. If the connection is closed after the response, its rest is discarded first. */
+    /**
+     * Opens a body in order to forward it. If the connection is closed after the response, the rest of the body is
+     * discarded first.
+     */
     public static Raw raw(ServerRequest request, Limit limit, Supplier<Failure> tooLarge) {
         InputStream in = open(request);
         ChunkLimit.expect(limit.value());
@@ -88,7 +91,7 @@ public final class RequestBody {
         };
     }
 
-    /** Never to be closed: its close would read on, to an end that may never come. */
+    /** Opens the body. The stream must never be closed, because closing would read to an end that may never come. */
     private static InputStream open(ServerRequest request) {
         if (!request.content().hasEntity()) {
             return InputStream.nullInputStream();
@@ -99,7 +102,10 @@ public final class RequestBody {
                 : request.content().inputStream();
     }
 
-    /** The web server reports a broken chunk by whatever its parser threw, and refuses a huge one itself. */
+    /**
+     * Returns whether the web server has rejected a huge chunk. It reports a malformed chunk with whatever exception
+     * its parser threw.
+     */
     private static boolean isHuge(Exception failure) {
         return failure instanceof RequestException refused && refused.status().code() == 413;
     }
@@ -114,7 +120,9 @@ public final class RequestBody {
     }
 
     /**
-     * @throws Refusal 413 above the limit, 400 when the body is truncated, 429 or 503 when there is no memory for it
+     * Reads the whole body into memory.
+     *
+     * @throws Refusal 413 above the limit, 400 if the body is truncated, 429 or 503 if there is no memory for it
      */
     public static byte[] read(ServerRequest request, Limits limits, BodyMemory memory) throws InterruptedException {
         long declared = request.headers().contentLength().orElse(-1);
@@ -123,10 +131,10 @@ public final class RequestBody {
     }
 
     /**
-     * Gives the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after the
-     * response.
+     * Passes the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after
+     * the response.
      *
-     * @throws Refusal {@code tooLarge} above the limit, 400 when the body is truncated, or the failure of the reader
+     * @throws Refusal {@code tooLarge} above the limit, 400 if the body is truncated, or the failure of the reader
      */
     public static <T> T stream(ServerRequest request, Limit limit, Supplier<Failure> tooLarge, Reader<T> reader)
             throws InterruptedException {
@@ -158,7 +166,7 @@ public final class RequestBody {
         }
     }
 
-    /** A refusal after which the connection is closed, because the rest of the body is not read. */
+    /** Returns an error after which the connection is closed, because the rest of the body is not read. */
     private static Refusal closing(Failure failure) {
         return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
     }
@@ -169,8 +177,7 @@ public final class RequestBody {
         memory.cover(length);
         byte[] body = new byte[length];
         int size = 0;
-        // One byte more than there should be is asked for, so that the end is seen and nothing of the body is left
-        // unread.
+        // The buffer has one spare byte, so that a read sees the end of the body and leaves nothing unread.
         for (int count = in.read(body); count >= 0; count = in.read(body, size, body.length - size)) {
             size += count;
             if (size == body.length) {
@@ -182,8 +189,8 @@ public final class RequestBody {
     }
 
     /**
-     * Reads and drops the rest of a refused body, after the response: a client that is still sending would lose the
-     * response to a reset.
+     * Reads and drops the rest of a rejected body, after the response. Otherwise a client that is still sending would
+     * lose the response to a TCP reset.
      */
     public static void discardUnread(ServerRequest request, Limits limits) {
         Unread unread = request.context().get(Unread.class).orElse(null);

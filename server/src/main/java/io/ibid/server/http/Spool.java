@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds an answer between the statement that makes it and the client that reads it: in memory while it is short, then
- * in a file that has no name any more. So the memory per request is bounded, the status line can wait until the outcome
- * is known, and the snapshot is let go before the first byte is sent. Written by one thread, then sent by another.
+ * Buffers a response between the statement that produces it and the client that reads it: in memory while it is short,
+ * and then in an unlinked file. So the memory per request is bounded, the status line can wait until the outcome is
+ * known, and the snapshot is released before the first byte is sent. One thread writes the spool, and then another
+ * sends it.
  */
 public final class Spool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
@@ -36,7 +37,11 @@ public final class Spool implements AutoCloseable {
     private @Nullable FileChannel file;
     private long pieces;
 
-    /** @param isEncrypted whether the file is sealed, with a key that is never stored */
+    /**
+     * Creates an empty spool.
+     *
+     * @param isEncrypted whether the file is encrypted, with a key that is never stored
+     */
     public Spool(Path directory, int memoryMax, boolean isEncrypted) {
         this.cipher = isEncrypted ? DataCipher.random() : DataCipher.NONE;
         this.directory = directory;
@@ -106,7 +111,7 @@ public final class Spool implements AutoCloseable {
     private FileChannel open() throws IOException {
         Path path = directory.resolve(
                 "answer-" + Long.toHexString(ThreadLocalRandom.current().nextLong()));
-        // On POSIX systems the file loses its name right here, so that even a killed process leaves nothing behind.
+        // On POSIX systems the file is unlinked right here, so that even a killed process leaves nothing behind.
         return FileChannel.open(
                 path,
                 StandardOpenOption.CREATE_NEW,
@@ -134,7 +139,7 @@ public final class Spool implements AutoCloseable {
         }
     }
 
-    /** Every piece but the last has filled the buffer. */
+    /** Decrypts and sends the file. Every piece except the last has the size of the full buffer. */
     private void sendSealed(InputStream in, OutputStream out) throws IOException {
         for (long piece = 0; piece < pieces; piece++) {
             byte[] plain = cipher.open("piece " + piece, in.readNBytes(memoryMax + DataCipher.OVERHEAD_BYTES));

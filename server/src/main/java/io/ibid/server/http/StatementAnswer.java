@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a statement came to: its rows, encoded, and the rest. */
+/** The response to a statement: its encoded rows and its summary. */
 public record StatementAnswer(Summary summary, @Nullable Spool rows) implements Answer {
     public static final HeaderName TRANSACTION_ID = HeaderNames.create("X-DITTO-TXN-ID");
 

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything of an answer but its rows.
+ * All parts of a response except its rows.
  *
- * @param items how many rows there are
- * @param commitId at which the statement ran or which it made; null when none did
- * @param mutatedIds not copied: there may be millions, packed
+ * @param items the number of rows
+ * @param commitId the commit at which the statement ran, or which it made; null if no statement ran
+ * @param mutatedIds not copied, because the list may hold millions of packed ids
  * @param warnings at most {@code HTTP_LISTED_WARNINGS}
  */
 public record Summary(

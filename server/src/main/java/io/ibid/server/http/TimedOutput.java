@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The body of a response, with a write timeout. A socket has none, so a timer interrupts a blocked write, which closes
- * the connection. Every failure of the connection is an {@link IOException}.
+ * The body of a response, with a write timeout. A socket has no such timeout, so a timer interrupts a blocked write,
+ * which closes the connection. Every failure of the connection is an {@link IOException}.
  */
 public final class TimedOutput extends OutputStream {
     interface Operation {
@@ -46,8 +46,9 @@ public final class TimedOutput extends OutputStream {
     }
 
     /**
-     * Virtual threads are not preempted, and one with a fast client never blocks. One long response for each processor
-     * would stop all other requests, even if its thread called {@link Thread#yield}.
+     * Pauses briefly after a run of writes. Virtual threads are not preempted, and one with a fast client never blocks.
+     * So one long response for each processor would stop all other requests, even if its thread called
+     * {@link Thread#yield}.
      */
     private void pauseIfDue(int writtenBytes) {
         bytesSincePause += writtenBytes;

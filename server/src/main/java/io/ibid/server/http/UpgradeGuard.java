@@ -7,6 +7,10 @@ import java.net.InetAddress;
 public interface UpgradeGuard {
     UpgradeGuard NONE = (connected, headers) -> {};
 
-    /** @throws Refusal if the client may not */
+    /**
+     * Checks a request for a WebSocket.
+     *
+     * @throws Refusal if the client may not open one
+     */
     void check(InetAddress connected, Headers headers);
 }

@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A warning of a statement.
  *
- * @param id the document that it is about, if any
+ * @param id the document that the warning is about, if any
  */
 public record Warning(@Nullable Value id, String description) {}

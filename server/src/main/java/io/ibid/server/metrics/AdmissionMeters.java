@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of admission control. Those of a database are removed with its other meters. */
+/** The meters of admission control. A database's meters are removed together with its other meters. */
 public final class AdmissionMeters {
     private static final String RESOURCE = "resource";
 

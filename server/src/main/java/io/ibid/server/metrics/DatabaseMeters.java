@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The meters of one database. Those of the store and of sync read counters that the database keeps anyway, once per
- * scrape. No label value comes from a client. Closing removes all meters from the registry. Thread-safe.
+ * The meters of one database. The meters of the store and of sync read, once per scrape, counters that the database
+ * keeps anyway. No label value comes from a client. Closing removes all meters from the registry. Thread-safe.
  */
 final class DatabaseMeters implements AutoCloseable {
     static final String LABEL = "database";
@@ -161,7 +161,7 @@ final class DatabaseMeters implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Takes the figures for the next scrape. */
+    /** Collects the figures for the next scrape. */
     void refresh() {
         try {
             statistics = database.statistics();
@@ -173,7 +173,10 @@ final class DatabaseMeters implements AutoCloseable {
         }
     }
 
-    /** A sample scans all files and attachments, so scrapes share one for a while. */
+    /**
+     * Measures the disk if the last sample is too old. A sample scans all files and attachments, so scrapes share one
+     * for a while.
+     */
     private void sampleDisk() {
         DiskSample sample = disk;
         if (sample == null
@@ -186,7 +189,11 @@ final class DatabaseMeters implements AutoCloseable {
         }
     }
 
-    /** @param route null if no route serves the request */
+    /**
+     * Counts a finished request.
+     *
+     * @param route null if no route serves the request
+     */
     void onRequest(@Nullable Route route, int status, long durationNs) {
         RequestKind kind = route == null
                 ? new RequestKind("other", "unmatched", status)
@@ -204,7 +211,7 @@ final class DatabaseMeters implements AutoCloseable {
         }
     }
 
-    /** Null for a request that has outlasted its database. */
+    /** Registers the meters for a kind of request. Returns null for a request that has outlived its database. */
     private synchronized @Nullable RequestMeters register(RequestKind kind) {
         if (isClosed) {
             return null;

@@ -13,7 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
- * The meters of the process. Micrometer's own binders for garbage collection and CPU are left out: the first needs the
+ * The meters of the process. Micrometer's own binders for garbage collection and CPU are not used: the first needs the
  * module {@code jdk.management}, and the names of the second break Prometheus's conventions.
  */
 final class JvmMeters {

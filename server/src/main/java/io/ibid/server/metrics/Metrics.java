@@ -31,7 +31,8 @@ public final class Metrics implements Filter, AutoCloseable {
     private final Lock scraping = new ReentrantLock();
 
     /**
-     * The JVM's meters load its management classes, so they wait for the first scrape. Guarded by {@link #scraping}.
+     * Whether the JVM's meters are registered. They load the JVM's management classes, so they wait for the first
+     * scrape. Guarded by {@link #scraping}.
      */
     private boolean hasJvmMeters;
 
@@ -55,8 +56,8 @@ public final class Metrics implements Filter, AutoCloseable {
     }
 
     /**
-     * Adds the meter of a database's keys, which is removed with the database's other meters. It names no key: only
-     * admins may list them.
+     * Adds the meter of a database's keys, which is removed with the database's other meters. It names no key, because
+     * only administrators may list keys.
      */
     public void addKeys(HostedDatabase database, ApiKeys keys) {
         Gauge.builder("ibid.server.key.expiry.seconds", keys, ApiKeys::secondsToFirstExpiry)
@@ -65,7 +66,10 @@ public final class Metrics implements Filter, AutoCloseable {
                 .register(registry);
     }
 
-    /** For the meters of other features. Those with the label {@code database} are shown to that database's keys. */
+    /**
+     * Returns the registry, for the meters of other features. A meter with the label {@code database} is shown to that
+     * database's keys.
+     */
     public MeterRegistry registry() {
         return registry;
     }
@@ -88,7 +92,8 @@ public final class Metrics implements Filter, AutoCloseable {
     }
 
     /**
-     * The operator sees everything. Any other key sees its database, and a key of the main database also the process.
+     * Sends the metrics. The operator sees all of them. Any other key sees those of its database, and a key of the main
+     * database also those of the process.
      */
     public void send(Exchange exchange) {
 
@@ -114,7 +119,10 @@ public final class Metrics implements Filter, AutoCloseable {
         }
     }
 
-    /** No label value holds a quote, so a search for the label finds nothing else. */
+    /**
+     * Returns a filter for the samples that a database's keys may see. No label value contains a quote, so a search for
+     * the label has no false matches.
+     */
     private Predicate<String> visibleFrom(String databaseId) {
         String anyDatabase = DatabaseMeters.LABEL + "=\"";
         String thisDatabase = anyDatabase + databaseId + "\"";
@@ -122,7 +130,7 @@ public final class Metrics implements Filter, AutoCloseable {
         return sample -> sample.contains(thisDatabase) || (seesProcess && !sample.contains(anyDatabase));
     }
 
-    /** The matching samples of an exposition, with the HELP and TYPE lines of their families. */
+    /** Returns the matching samples of an exposition, with the HELP and TYPE lines of their families. */
     private static String select(String exposition, Predicate<String> samples) {
         StringBuilder selected = new StringBuilder();
         String header = "";

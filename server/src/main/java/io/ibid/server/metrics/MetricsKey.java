@@ -12,13 +12,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /metrics} to the key of {@code --metrics-key}. The key is an option, and its requests are never
  * forwarded, so each server of a cluster reports on itself, and needs neither a leader nor Kafka for that. On any other
- * route the key is just an unknown one.
+ * route the key is treated as unknown.
  */
 public final class MetricsKey implements Filter {
     private final ApiKey key;
     private final Metrics metrics;
 
-    /** @throws IbidException {@code validation/invalid} if the key is too short, or is the operator key */
+    /**
+     * Creates the filter.
+     *
+     * @throws IbidException {@code validation/invalid} if the key is too short, or is the operator key
+     */
     public MetricsKey(String text, @Nullable String operatorKey, Metrics metrics) {
         if (text.equals(operatorKey)) {
             throw new IbidException(

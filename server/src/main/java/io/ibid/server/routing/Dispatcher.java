@@ -20,7 +20,7 @@ import io.ibid.server.http.Refusal;
 import io.ibid.server.http.RequestBody;
 import java.util.List;
 
-/** Takes every request through the filters to the handler of its route. Runs in the connection's thread. */
+/** Passes every request through the filters to the handler of its route. Runs on the connection's thread. */
 public final class Dispatcher implements Handler {
     private final RouteTable routes;
     private final List<Filter> filters;
@@ -28,7 +28,11 @@ public final class Dispatcher implements Handler {
     private final Limits limits;
     private final Admission admission;
 
-    /** @param filters the outermost first */
+    /**
+     * Creates the dispatcher of a port.
+     *
+     * @param filters the outermost filter comes first
+     */
     public Dispatcher(
             RouteTable routes, List<Filter> filters, Databases databases, Limits limits, Admission admission) {
         this.routes = routes;
@@ -38,7 +42,7 @@ public final class Dispatcher implements Handler {
         this.admission = admission;
     }
 
-    /** The dispatcher of another port of this server.  */
+    /** Returns a dispatcher with the same routes, for another port of this server. */
     public Dispatcher withFilters(List<Filter> others) {
         return new Dispatcher(routes, others, databases, limits, admission);
     }
@@ -56,8 +60,8 @@ public final class Dispatcher implements Handler {
     }
 
     /**
-     * Only an accepted POST counts: it has had a credential or was a login, and is no probe for whether a database
-     * exists.
+     * Returns whether a client has used the host as a name of the main database. Only an accepted POST counts, because
+     * it had a credential or was a login, and is not a probe for whether a database exists.
      */
     private static boolean reliesOnOwnHost(Exchange exchange) {
         Route route = exchange.route();
@@ -94,7 +98,9 @@ public final class Dispatcher implements Handler {
         }
     }
 
-    /** The web server announces that it closes a connection, but leaves the closing to the client. */
+    /**
+     * Closes the connection if either side has announced that. The web server would leave the closing to the client.
+     */
     private void closeIfAnnounced(ServerRequest request, ServerResponse response) {
         if (response.headers().contains(HeaderValues.CONNECTION_CLOSE)
                 || request.headers().contains(HeaderValues.CONNECTION_CLOSE)) {

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * One request and its response, with the route, the database and the principal. Confined to the connection's thread.
  */
 public final class Exchange {
-    /** The statuses of admission control. */
+    /** The statuses with which admission control rejects a request. */
     private static final Set<Integer> TURNED_AWAY = Set.of(429, 503, 507);
 
     private static final int UNITS_OF_LARGEST_RESULT = 8;
@@ -100,12 +100,16 @@ public final class Exchange {
         return response;
     }
 
-    /** Null, for filters only, when the request will get 404 or 405. */
+    /** Returns the route, or null if the request will get 404 or 405. Only filters can see null. */
     public @Nullable Route route() {
         return route;
     }
 
-    /** @throws Refusal 404 or 405 */
+    /**
+     * Returns the route.
+     *
+     * @throws Refusal 404 or 405 if there is none
+     */
     Route requireRoute() {
         if (route == null) {
             throw target.failure(request.prologue().method()).refusal();
@@ -113,12 +117,17 @@ public final class Exchange {
         return route;
     }
 
-    /** The id of the database that the path or the host name names, or else of the main one. */
+    /** Returns the id of the database that the path or the host name selects, or else of the main database. */
     public String databaseId() {
         return databaseId;
     }
 
-    /** @throws Refusal 503 if it is not hosted here, which in a cluster happens to the routes that need no leader */
+    /**
+     * Returns the request's database.
+     *
+     * @throws Refusal 503 if this server does not host it, which in a cluster can happen on the routes that need no
+     *     leader
+     */
     public HostedDatabase database() {
         if (database == null) {
             throw Databases.notHosted(databaseId);
@@ -126,44 +135,44 @@ public final class Exchange {
         return database;
     }
 
-    /** Null where {@link #database} would throw. */
+    /** Returns the request's database, or null where {@link #database} would throw. */
     public @Nullable HostedDatabase hostedDatabase() {
         return database;
     }
 
-    /** In a cluster: the request is for this database, and its leader is yet to be found. */
+    /** In a cluster, sets the request's database, whose leader is yet to be found. */
     public void routeTo(String id) {
         databaseId = id;
         database = null;
     }
 
-    /** In a cluster: the host name names this database, of which the server has only now learned. */
+    /** In a cluster, records that the host name selects this database, of which the server has only now learned. */
     public void nameDatabase(String id) {
         target = target.naming(id);
         routeTo(id);
     }
 
-    /** In a cluster: this server leads the request's database. */
+    /** In a cluster, sets the request's database, which this server leads. */
     public void serveFrom(HostedDatabase led) {
         database = led;
     }
 
-    /** Runs the guard once, before the first response that is sent through this exchange, be it a failure. */
+    /** Runs the guard once, before the first response that is sent through this exchange, even if that is a failure. */
     public void guardResponse(ResponseGuard first) {
         guard = first;
     }
 
-    /** From now on the handler may commit, and still fail afterwards. */
+    /** Declares that from now on the handler may commit, and still fail afterwards. */
     public void beginCommits() {
         mayHaveCommitted = true;
     }
 
-    /** Whether {@link #beginCommits} was called. */
+    /** Returns whether {@link #beginCommits} was called. */
     public boolean mayHaveCommitted() {
         return mayHaveCommitted;
     }
 
-    /** The request only reads, or was turned away. Call it before the response. */
+    /** Declares that the request only reads, or was rejected before it ran. Call it before the response. */
     public void reportNoEffect() {
         if (!hasNoEffect) {
             hasNoEffect = true;
@@ -175,7 +184,7 @@ public final class Exchange {
         return hasNoEffect;
     }
 
-    /** Sets what {@link #reportNoEffect} runs. */
+    /** Sets the listener that {@link #reportNoEffect} runs. */
     public void onNoEffect(Runnable listener) {
         noEffectListener = listener;
     }
@@ -192,17 +201,20 @@ public final class Exchange {
         }
     }
 
-    /** Whether the path begins with the id of a database. */
+    /** Returns whether the path begins with the id of a database. */
     public boolean hasDatabaseInPath() {
         return target.hasDatabaseInPath();
     }
 
-    /** Whether the path or the host name names a database. */
+    /** Returns whether the path or the host name selects a database. */
     public boolean namesDatabase() {
         return target.databaseId() != null;
     }
 
-    /** {@link Principal#ANONYMOUS} before authentication, and on routes that need no credential. */
+    /**
+     * Returns the principal. It is {@link Principal#ANONYMOUS} before authentication, and on routes that need no
+     * credential.
+     */
     public Principal principal() {
         return principal;
     }
@@ -211,7 +223,7 @@ public final class Exchange {
         principal = authenticated;
     }
 
-    /** Whether the operator asks without naming a database. Reports then cover all databases. */
+    /** Returns whether the operator makes the request without naming a database. Reports then cover all databases. */
     public boolean addressesWholeServer() {
         return principal.role() == Role.OPERATOR && !namesDatabase();
     }
@@ -221,7 +233,7 @@ public final class Exchange {
         failureListener = failureListener.andThen(listener);
     }
 
-    /** The address of the connection or, behind a trusted proxy, the one that the proxy reports. */
+    /** Returns the address of the connection or, behind a trusted proxy, the address that the proxy reports. */
     public InetAddress clientAddress() {
         return clientAddress;
     }
@@ -242,7 +254,7 @@ public final class Exchange {
         return request.headers().first(name).orElse(null);
     }
 
-    /** The decoded segment of the path that stands for {@code {name}} in the route. */
+    /** Returns the decoded segment of the path that matches {@code {name}} in the route. */
     public String parameter(String name) {
         String segment =
                 target.segments().get(RouteTable.segments(requireRoute().path()).indexOf("{" + name + "}"));
@@ -253,7 +265,7 @@ public final class Exchange {
         }
     }
 
-    /** Whether this is a route of version 4, whose statements run in strict mode. */
+    /** Returns whether this is a route of version 4, whose statements run in strict mode. */
     public boolean isStrict() {
         return requireRoute().path().startsWith("/api/v4/");
     }
@@ -262,12 +274,16 @@ public final class Exchange {
         return writer.isHead();
     }
 
-    /** The format that the client accepts. */
+    /** Returns the format that the client accepts. */
     public Format responseFormat() {
         return Format.ofAccept(header(HeaderNames.ACCEPT));
     }
 
-    /** @throws Refusal 415 */
+    /**
+     * Returns the format of the request's body.
+     *
+     * @throws Refusal 415 if it is not supported
+     */
     public Format bodyFormat() {
         String contentType = header(HeaderNames.CONTENT_TYPE);
         Format format = Format.ofContentType(contentType);
@@ -281,14 +297,14 @@ public final class Exchange {
         return format;
     }
 
-    /** What the principal may take of the server for this request's database. */
+    /** Returns the principal's share of the server, for this request's database. */
     public ClientShare share() {
         Client.Kind kind =
                 principal.role() == Role.OPERATOR ? Client.Kind.OPERATOR : Client.Kind.of(principal.permissions());
         return admission.shareOf(new Client(databaseId, principal.name(), kind), database);
     }
 
-    /** Memory to read the body with {@link #readBytes}. The caller closes it. */
+    /** Returns the memory for reading the body with {@link #readBytes}. The caller closes it. */
     public BodyMemory bodyMemory() {
         return share().newBodyMemory();
     }
@@ -327,9 +343,10 @@ public final class Exchange {
     }
 
     /**
-     * Sends an answer, which the caller then closes.
+     * Sends a response, which the caller then closes.
      *
-     * @throws Refusal 429 or 503 if it is the large result of a read, and too many others are still being sent
+     * @throws Refusal 429 or 503 if it is the large result of a read, and too many other large results are still being
+     *     sent
      */
     public void send(Answer answer, Format format) {
         try (Lease space = takeSpace(answer.rows())) {
@@ -338,7 +355,10 @@ public final class Exchange {
         }
     }
 
-    /** A file stays for as long as its client takes to read it. The result of a write is never withheld. */
+    /**
+     * Acquires space for a result that was spooled to a file, which stays for as long as its client takes to read it.
+     * The result of a write needs no space, because it is never withheld.
+     */
     private Lease takeSpace(@Nullable Spool rows) {
         if (rows == null || !rows.isInFile() || !hasNoEffect) {
             return () -> {};
@@ -356,7 +376,7 @@ public final class Exchange {
     }
 
     /**
-     * The failure that the client is to be told of: this one, unless the {@linkplain #guardResponse guard} overrules
+     * Returns the failure to report to the client: the given one, unless the {@linkplain #guardResponse guard} replaces
      * it.
      */
     public Failure guarded(Failure cause) {
@@ -368,7 +388,7 @@ public final class Exchange {
         }
     }
 
-    /** Sends a failure in the body of the route. */
+    /** Sends a failure in the route's error format. */
     void fail(Failure cause) {
         Failure failure = guarded(cause);
         if (cause.headers().containsKey("Connection")) {

@@ -4,10 +4,10 @@ package io.ibid.server.routing;
 public interface Filter {
 
     /**
-     * Calls {@code next}, responds itself, or throws a {@link Refusal}.
+     * Calls {@code next}, sends a response itself, or throws a {@link Refusal}.
      *
-     * @param next the later filters and the handler. When it returns, the response has been sent, also that of a
-     *     failure.
+     * @param next the later filters and the handler. When it returns, the response has been sent, even if that is a
+     *     failure
      */
     void apply(Exchange exchange, Runnable next);
 }

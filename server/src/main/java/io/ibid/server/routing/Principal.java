@@ -11,10 +11,10 @@ import java.io.OutputStream;
 import java.util.function.BooleanSupplier;
 
 /**
- * On whose behalf a request runs.
+ * The credential on whose behalf a request runs.
  *
- * @param name of the key or the user, for logs and limits; never a secret
- * @param permissions which documents the role applies to
+ * @param name the name of the key or the user, for logs and limits; never a secret
+ * @param permissions the documents to which the role applies
  * @param validity see {@link #isValid}
  */
 public record Principal(String name, Role role, Permissions permissions, BooleanSupplier validity) {
@@ -23,30 +23,34 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
 
     public static final Principal OPERATOR = new Principal("operator", Role.OPERATOR, Permissions.ALL, () -> true);
 
-    /** Another server of the cluster, when it asks for itself. */
+    /** Another server of the cluster, in a request that it makes itself and does not forward. */
     public static final Principal SERVER = new Principal("server", Role.OPERATOR, Permissions.ALL, () -> true);
 
     /**
-     * False once the credential has expired or was revoked. It is cheap: a long request asks repeatedly, and ends when
-     * it is false.
+     * Returns false once the credential has expired or was revoked. The check is cheap: a long request repeats it, and
+     * ends when it fails.
      */
     public boolean isValid() {
         return validity.getAsBoolean();
     }
 
-    /** @throws Refusal 401 if the credential has expired or was revoked since the request began */
+    /**
+     * Checks {@link #isValid}.
+     *
+     * @throws Refusal 401 if the credential has expired or was revoked since the request began
+     */
     public void requireValid() {
         if (!isValid()) {
             throw invalidated().refusal();
         }
     }
 
-    /** What a request is told once {@link #isValid} is false. */
+    /** Returns the failure of a request for which {@link #isValid} has become false. */
     public Failure invalidated() {
         return Failure.unauthorized("the credential of " + name + " has expired or was revoked");
     }
 
-    /** A stream from the client that throws the 401 once {@link #isValid} is false. */
+    /** Wraps a stream from the client, so that it throws the 401 once {@link #isValid} is false. */
     public InputStream guard(InputStream body) {
         return new FilterInputStream(body) {
             @Override
@@ -58,7 +62,7 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
         };
     }
 
-    /** A stream to the client that fails once {@link #isValid} is false. */
+    /** Wraps a stream to the client, so that it fails once {@link #isValid} is false. */
     public OutputStream guard(OutputStream body) {
         return new FilterOutputStream(body) {
             @Override
@@ -71,17 +75,26 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
         };
     }
 
-    /** Whether the permissions exclude any document. */
+    /** Returns whether the permissions exclude any document. */
     public boolean isRestricted() {
         return permissions.isRestricted();
     }
 
-    /** @throws Refusal 401 unless the principal has this role, and for administration all permissions */
+    /**
+     * Checks the role.
+     *
+     * @throws Refusal 401 unless the principal has this role. An administrative role also needs unrestricted
+     *     permissions
+     */
     public void require(Role required) {
         require(required.rule());
     }
 
-    /** @throws Refusal 401 if the role is lower than the rule's, or the permissions do not meet it */
+    /**
+     * Checks an access rule.
+     *
+     * @throws Refusal 401 if the role is lower than the rule's, or the permissions do not meet the rule
+     */
     public void require(AccessRule rule) {
         Role required = Role.of(rule);
         if (!role.includes(required)) {

@@ -1,7 +1,11 @@
 package io.ibid.server.routing;
 
-/** Has the last word before a response begins; see {@link Exchange#guardResponse}. */
+/** Can replace a response just before it begins; see {@link Exchange#guardResponse}. */
 public interface ResponseGuard {
-    /** @throws Refusal which is sent in place of the response with this status */
+    /**
+     * Checks a response with this status.
+     *
+     * @throws Refusal which is sent in place of the response
+     */
     void check(int status);
 }

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the status, headers and body of one response: compressed where that pays, and with a write timeout if it is
- * long.
+ * Writes the status, headers and body of one response. It compresses the body where that is worthwhile, and gives a
+ * long body a write timeout.
  */
 final class ResponseWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
@@ -51,8 +51,8 @@ final class ResponseWriter {
     }
 
     /**
-     * Long rows are cut off when the credential of the reader ends. Short ones may report a commit, and are sent at
-     * once anyway.
+     * Sends a response. A long one is cut off when the reader's credential becomes invalid. A short one is not, because
+     * it may report a commit, and is sent at once anyway.
      */
     void send(Answer answer, Format format, Principal reader) {
         byte[] head = answer.head(format);
@@ -95,10 +95,10 @@ final class ResponseWriter {
         stream(status, contentType, length, body);
     }
 
-    /** A failure after the first byte can only be reported by closing the connection. */
+    /** Sends the status and the body. A failure after the first byte can only be reported by closing the connection. */
     private void stream(int status, String contentType, long length, Exchange.BodyWriter body) {
         begin(status, contentType);
-        // A stream that nothing is written to would not send the status before a watched connection is closed.
+        // An empty stream would not send the status before a watched connection is closed.
         if (isHead() || length == 0) {
             response.send();
             return;
@@ -114,8 +114,8 @@ final class ResponseWriter {
     }
 
     /**
-     * A long body holds a file while it is sent, so its client must keep reading. A short one is spared the cost of the
-     * timers.
+     * Opens the output. A long body holds a file while it is sent, so it gets a write timeout. A short body avoids the
+     * cost of the timers.
      */
     private OutputStream output(long length) {
         return length > HTTP_SPOOL_MEMORY_BYTES.value()

@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /** What a credential may do. Each role includes the ones before it. */
 public enum Role {
-    /** No credential. A route with this role is open to everybody. */
+    /** No credential. A route with this role is open to all clients. */
     NONE,
     /** Reads documents. */
     READ,
@@ -17,7 +17,7 @@ public enum Role {
     /** The key of {@code --api-key}, or the generated one. It administers every database, and the server. */
     OPERATOR;
 
-    /** The least role of a rule. */
+    /** Returns the lowest role that a rule accepts. */
     public static Role of(AccessRule rule) {
         return switch (rule) {
             case NONE -> NONE;
@@ -28,7 +28,7 @@ public enum Role {
         };
     }
 
-    /** The weakest rule that needs this role. */
+    /** Returns the weakest rule that needs this role. */
     AccessRule rule() {
         return AccessRule.valueOf(name());
     }
@@ -37,12 +37,12 @@ public enum Role {
         return compareTo(other) >= 0;
     }
 
-    /** The name in commands, JSON and messages. */
+    /** Returns the role's name in commands, JSON and messages. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** As whom this role runs statements. */
+    /** Returns the caller as which this role runs statements. */
     public Caller caller() {
         return switch (this) {
             case NONE -> throw new IllegalStateException("a request without a credential cannot run statements");

@@ -10,7 +10,7 @@ import io.ibid.server.http.Failure;
  *
  * @param method a GET route also serves HEAD
  * @param path as in OpenAPI, without the database: {@code /api/v5/keys/{name}}
- * @param rule who may call it
+ * @param rule which credentials may call the route
  */
 public record Route(Method method, String path, AccessRule rule, Scope scope, Handler handler, ErrorWriter errors) {
 
@@ -23,7 +23,7 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
     }
 
     /**
-     * Serves a request in the connection's thread. It reports a failure by throwing a {@link Refusal} or an
+     * Serves a request on the connection's thread. It reports a failure by throwing a {@link Refusal} or an
      * {@link IbidException}.
      */
     public interface Handler {
@@ -31,14 +31,14 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
     }
 
     /**
-     * Sends a failure in the body that the route's clients expect. The status and the failure's headers are already
+     * Sends a failure in the format that the route's clients expect. The status and the failure's headers are already
      * set.
      */
     public interface ErrorWriter {
         void send(Exchange exchange, Failure failure);
     }
 
-    /** A route with the rule of its row in {@link AccessRules}. */
+    /** Creates a route with the rule of its row in {@link AccessRules}. */
     public static Route database(Method method, String path, Handler handler) {
         return new Route(method, path, ruleOf(method, path), Scope.DATABASE, handler, Exchange::sendEnvelope);
     }
@@ -47,7 +47,7 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
         return new Route(method, path, ruleOf(method, path), Scope.SERVER, handler, Exchange::sendEnvelope);
     }
 
-    /** A route of the program that embeds the server, which has no row. */
+    /** Creates a route for the program that embeds the server. Such a route has no row in {@link AccessRules}. */
     public static Route database(Method method, String path, Role role, Handler handler) {
         return new Route(method, path, role.rule(), Scope.DATABASE, handler, Exchange::sendEnvelope);
     }
@@ -60,12 +60,12 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
         return AccessRules.ofRoute(method.text() + " " + path);
     }
 
-    /** The least role that may call it. */
+    /** Returns the lowest role that may call this route. */
     public Role role() {
         return Role.of(rule);
     }
 
-    /** The same route with another error body than the envelope of {@code execute}. */
+    /** Returns the same route with another error format than the envelope of {@code execute}. */
     public Route withErrors(ErrorWriter writer) {
         return new Route(method, path, rule, scope, handler, writer);
     }

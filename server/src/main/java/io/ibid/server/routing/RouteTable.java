@@ -29,7 +29,7 @@ public final class RouteTable {
         return entries.stream().map(Entry::route).toList();
     }
 
-    /** The routes, of any method, whose path is the first to match. */
+    /** Finds the first path that matches, and returns its routes of all methods. */
     List<Route> matching(List<String> segments) {
         List<Route> found = new ArrayList<>(2);
         for (Entry entry : entries) {

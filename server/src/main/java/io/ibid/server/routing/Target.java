@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request addresses.
+ * The routes and the database that a request addresses.
  *
- * @param segments of the path, without the database
- * @param routes those of the path, one for each method; empty if nothing is served there
- * @param databaseId of the one that the path or the host name names; null if neither names one
- * @param problem why there are no routes; null if there are
+ * @param segments the segments of the path, without the database
+ * @param routes the routes of the path, one for each method; empty if nothing is served there
+ * @param databaseId the database that the path or the host name selects; null if neither selects one
+ * @param problem why there are no routes; null if there are some
  */
 record Target(
         List<String> segments,
@@ -25,7 +25,7 @@ record Target(
     /** The scheme and host with which a request line in absolute form begins. */
     private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*/?");
 
-    /** The whole path is matched first, so a database never hides a route, whatever its id. */
+    /** Resolves a request. The whole path is matched first, so a database never hides a route, whatever its id. */
     static Target of(String rawPath, @Nullable String host, RouteTable table, Databases databases) {
         String path =
                 rawPath.startsWith("/") ? rawPath : ORIGIN.matcher(rawPath).replaceFirst("/");
@@ -86,7 +86,7 @@ record Target(
         return null;
     }
 
-    /** Why no route serves this method here. */
+    /** Returns why no route serves this method at this path. */
     Failure failure(Method method) {
         if (problem != null) {
             return problem;

@@ -1,5 +1,5 @@
 /**
- * Takes a request to its handler. The {@link io.ibid.server.routing.Dispatcher} finds the route and the database, runs
+ * Routes a request to its handler. The {@link io.ibid.server.routing.Dispatcher} finds the route and the database, runs
  * the filters, checks the role of the {@link io.ibid.server.routing.Principal}, and calls the handler with an
  * {@link io.ibid.server.routing.Exchange}.
  */

@@ -12,8 +12,10 @@ public final class ByteTunnel extends DelegatingSocket {
     private final Function<Headers, Consumer<MessagePipe>> receiverOf;
 
     /**
-     * @param receiverOf is given the headers of the upgrade, which it may refuse; its result takes the pipe once that
-     *     is open
+     * Creates the listener.
+     *
+     * @param receiverOf is given the headers of the upgrade, and may reject them. Its result receives the pipe once
+     *     that is open
      */
     public ByteTunnel(Function<Headers, Consumer<MessagePipe>> receiverOf) {
         this.receiverOf = receiverOf;

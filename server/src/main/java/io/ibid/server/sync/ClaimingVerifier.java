@@ -12,8 +12,8 @@ import io.ibid.server.http.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but a
- * full port evicts it.
+ * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but may
+ * be evicted when the port is full.
  */
 record ClaimingVerifier(
         HelloVerifier verifier,

@@ -5,7 +5,7 @@ import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
 
 /**
- * A listener that passes every event on to another one, which it chooses while the connection opens. Confined to the
+ * A listener that passes every event to another listener, which it chooses while the connection opens. Confined to the
  * connection's thread.
  */
 class DelegatingSocket implements WsListener {

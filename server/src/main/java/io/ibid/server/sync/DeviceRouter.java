@@ -7,26 +7,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides on which server the WebSocket of a device is served. */
 public interface DeviceRouter {
-    /** Serves every device here. */
+    /** Serves every device on this server. */
     DeviceRouter LOCAL = (databaseId, upgrade, client) -> null;
 
     /**
-     * Returns the listener that forwards the WebSocket to the database's leader, or null if the database is hosted
-     * here. May block.
+     * Returns the listener that forwards the WebSocket to the database's leader, or null if this server hosts the
+     * database. May block.
      *
-     * @throws Refusal if no server can take the device now
+     * @throws Refusal if no server can accept the device now
      */
     @Nullable
     WsListener forward(String databaseId, Headers upgrade, PeerAddress client) throws InterruptedException;
 
     /**
-     * Runs before the upgrade, when the URL names the database.
+     * Runs before the upgrade, if the URL names the database.
      *
-     * @throws Refusal if the device must go elsewhere
+     * @throws Refusal if the device must go to another server
      */
     default void admit(String databaseId) {}
 
-    /** The address of the device, which differs from that of the connection if another server forwards it. */
+    /**
+     * Returns the address of the device, which differs from that of the connection if another server forwards the
+     * device.
+     */
     default PeerAddress clientOf(Headers upgrade, PeerAddress connected) {
         return connected;
     }

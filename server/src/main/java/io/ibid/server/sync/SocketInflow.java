@@ -8,14 +8,14 @@ import java.util.function.IntSupplier;
 
 /**
  * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and devices of
- * releases 0.1.0 and 0.2.0 send 32 KiB in one. So each reading also checks whether the web server's buffer has grown
- * since the reading before.
+ * releases 0.1.0 and 0.2.0 send 32 KiB in one frame. So each reading also checks whether the web server's buffer has
+ * grown since the previous reading.
  */
 final class SocketInflow {
     private final InflowMeter frames = new InflowMeter();
     private final IntSupplier bufferedBytes;
 
-    // The loop's.
+    // This field and the next are confined to the loop.
     private int bufferedAtLastReading;
     private long lastReadingNs = System.nanoTime();
 
@@ -23,12 +23,12 @@ final class SocketInflow {
         this.bufferedBytes = bufferedBytes;
     }
 
-    /** In the connection's thread. */
+    /** Counts a frame. Called on the connection's thread. */
     void onFrame(int bytes) {
         frames.count(bytes);
     }
 
-    /** Loop only. */
+    /** Takes a reading. Called only on the loop. */
     Inflow read() {
         Inflow whole = frames.read();
         int buffered = bufferedBytes.getAsInt();

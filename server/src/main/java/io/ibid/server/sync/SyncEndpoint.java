@@ -60,7 +60,10 @@ public final class SyncEndpoint {
         }
     }
 
-    /** Other small peers authenticate by TLS inside the WebSocket, so the socket itself verifies no HELLO. */
+    /**
+     * Returns the socket for another small peer, which authenticates by TLS inside the WebSocket. So the socket itself
+     * verifies no HELLO.
+     */
     private SyncSocket newPeerSocket() {
         return SyncSocket.ofBytes(databases.main().open().sync()::attachPeer);
     }
@@ -76,7 +79,10 @@ public final class SyncEndpoint {
         return named;
     }
 
-    /** Whatever names no open database goes to the main one, whose session tells the device what is wrong. */
+    /**
+     * Returns the database that a HELLO names. A frame that names no open database goes to the main database, whose
+     * session reports the error to the device.
+     */
     private String namedByHello(byte[] frame) {
         try {
             FrameReader reader = new FrameReader();
@@ -89,7 +95,7 @@ public final class SyncEndpoint {
         }
     }
 
-    /** Chooses the database of one connection, and the server that has it. */
+    /** Chooses the database of one connection, and the server that hosts it. */
     private final class DeviceSocket extends DelegatingSocket {
         private Headers upgrade = WritableHeaders.create();
 
@@ -98,10 +104,10 @@ public final class SyncEndpoint {
 
         /**
          * Stands in for the socket until the first message names the database. A device sends its HELLO without waiting
-         * for ours.
+         * for the server's.
          */
         private final class AwaitingHello implements WsListener {
-            /** An interrupt closes the connection. */
+            /** The timeout interrupts the connection's thread, which closes the connection. */
             private final Watchdog timeout = new Watchdog(HANDSHAKE_TIMEOUT_MS, Thread.currentThread()::interrupt);
 
             @Override

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WebSocket of a device, a {@link Wire} of frames. The web server reads in a thread of the connection; what the
- * session does not take makes that thread wait, and so, by TCP, the device.
+ * One WebSocket of a device, as a {@link Wire} of frames. The web server reads on the connection's thread. When the
+ * session does not take the frames, that thread blocks, and TCP passes the backpressure on to the device.
  */
 final class SyncSocket implements WsListener, Wire {
 
@@ -52,7 +52,7 @@ final class SyncSocket implements WsListener, Wire {
     private final HelloVerifier verifier;
     private final Consumer<? super Wire> opened;
 
-    /** Null: the address of the connection. */
+    /** The device's address, or null to use the address of the connection. */
     private final @Nullable PeerAddress client;
 
     private final int messageBytesMin;
@@ -63,18 +63,26 @@ final class SyncSocket implements WsListener, Wire {
     private volatile @Nullable WsSession session;
     private volatile @Nullable Thread connection;
     private volatile @Nullable String failure;
-    /** The connection has ended, so nothing can be said any more. */
+    /** Whether the connection has ended, so that nothing more can be sent. */
     private volatile boolean gone;
 
     private volatile boolean ended;
     private volatile boolean closed;
 
-    /** @param opened takes the wire when the connection is there */
+    /**
+     * Creates the socket of a directly connected device.
+     *
+     * @param opened receives the wire once the connection is open
+     */
     SyncSocket(HelloVerifier verifier, Consumer<Wire> opened) {
         this(verifier, opened, null, FRAME_BYTES_MIN);
     }
 
-    /** @param client the device, which another server may forward */
+    /**
+     * Creates the socket of a device that another server may be forwarding.
+     *
+     * @param client the device's address
+     */
     SyncSocket(HelloVerifier verifier, Consumer<Wire> opened, PeerAddress client) {
         this(verifier, opened, client, FRAME_BYTES_MIN);
     }
@@ -87,7 +95,10 @@ final class SyncSocket implements WsListener, Wire {
         this.messageBytesMin = messageBytesMin;
     }
 
-    /** A socket whose messages are the pieces of a byte stream. The protocol inside authenticates the remote peer. */
+    /**
+     * Returns a socket whose messages are the pieces of a byte stream. The protocol inside authenticates the remote
+     * peer.
+     */
     static SyncSocket ofBytes(Consumer<MessagePipe> opened) {
         return new SyncSocket(
                 (device, credential) -> {
@@ -98,7 +109,7 @@ final class SyncSocket implements WsListener, Wire {
                 1);
     }
 
-    // ---- what the web server tells, in the thread of the connection
+    // ---- events of the web server, on the connection's thread
 
     @Override
     public void onOpen(WsSession open) {
@@ -111,8 +122,8 @@ final class SyncSocket implements WsListener, Wire {
     }
 
     /**
-     * The web server tells of a remote peer who takes leave, not of one whose connection breaks: then its thread just
-     * ends.
+     * Waits for the connection's thread to end. The web server reports a remote peer that closes the WebSocket, but not
+     * a broken connection, whose thread just ends.
      */
     private void awaitEnd(Thread reading, @Nullable Connection accepted) {
         try {
@@ -135,7 +146,10 @@ final class SyncSocket implements WsListener, Wire {
         terminateIfClosed(from);
     }
 
-    /** This thread was interrupted then, but the web server may lose sight of that before it reads again. */
+    /**
+     * Ends the connection after {@link #close}. That method has interrupted this thread, but the web server may lose
+     * the interrupt before it reads again.
+     */
     private void terminateIfClosed(WsSession from) {
         if (closed) {
             from.terminate();
@@ -202,7 +216,7 @@ final class SyncSocket implements WsListener, Wire {
         WEBSOCKET_QUEUED_FRAMES.observe(frames.remainingCapacity() == 0);
         try {
             while (!closed && !frames.offer(frame, 1, TimeUnit.SECONDS)) {
-                // The session is busy; it takes the next frame when it can.
+                // The session is busy, so try again.
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -210,7 +224,10 @@ final class SyncSocket implements WsListener, Wire {
         }
     }
 
-    /** Sends a close frame first: the JDK's client can miss the end of a connection that has none. */
+    /**
+     * Closes the socket with an error. It sends a close frame first, because the JDK's client can miss the end of a
+     * connection without one.
+     */
     private void reject(WsSession from, String why) {
         from.close(WsCloseCodes.VIOLATED_POLICY, why);
         fail(why);
@@ -222,7 +239,7 @@ final class SyncSocket implements WsListener, Wire {
         close();
     }
 
-    /** Nothing more comes; what waits is read first. */
+    /** Marks the end of the input. The queued frames are still read first. */
     private void end() {
         ended = true;
         frames.offer(END);
@@ -307,7 +324,8 @@ final class SyncSocket implements WsListener, Wire {
     }
 
     /**
-     * Writes nothing, since the remote peer may be one who does not read: the interrupted thread closes the connection.
+     * Closes the connection by interrupting its thread. This writes nothing, because the remote peer may have stopped
+     * reading.
      */
     @Override
     public void close() {

@@ -4,23 +4,27 @@ import io.ibid.core.threshold.Threshold;
 
 /** Thresholds of the requests and connections that the servers of a cluster forward to a database's leader. */
 public enum ForwardingThreshold implements Threshold {
-    /** Time for which a request or a device waits for a leader that can be reached. */
+    /** How long a request or a device waits for a reachable leader. */
     LEADER_WAIT_MS(Range.limit(8_000)),
-    /** Time for which a server that gives up a database lets its running requests finish. */
+    /** How long a server that gives up a database lets its running requests finish. */
     LEADER_RELEASE_MS(Range.limit(2_000)),
-    /** Time for which a forwarder continues waiting for a silent server that no longer leads the database. */
+    /** How long a forwarder keeps waiting for a silent server that no longer leads the database. */
     FORMER_LEADER_SILENCE_MS(Range.limit(500)),
-    /** Time for a connection to another server with its TLS handshake, and for the reply to a server's own request. */
+    /**
+     * The timeout for connecting to another server, including the TLS handshake, and for the response to a server's own
+     * request.
+     */
     MEMBER_TIMEOUT_MS(Range.limit(5_000)),
     /**
-     * Size up to which a forwarder buffers the body of a request or a response, so that it can turn to another leader.
+     * The size up to which a forwarder buffers the body of a request or a response, so that it can retry with another
+     * leader.
      */
     FORWARDED_BUFFER_BYTES(Range.limit(64 << 10)),
-    /** Idle connections that a server keeps to each other server. */
+    /** The number of idle connections that a server keeps to each other server. */
     IDLE_MEMBER_CONNECTIONS(Range.limit(256)),
-    /** Time for which an idle connection to another server is kept. It is shorter than that server's idle timeout. */
+    /** How long an idle connection to another server is kept. This is shorter than that server's idle timeout. */
     IDLE_MEMBER_CONNECTION_MS(Range.limit(10_000)),
-    /** Time for which a command repeats a request that a cluster has refused as unavailable. */
+    /** How long a command retries a request that a cluster has rejected as unavailable. */
     CLIENT_RETRY_MS(Range.limit(30_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs

@@ -4,28 +4,28 @@ import io.ibid.core.threshold.Threshold;
 
 /** Thresholds of the HTTP listener's TLS, uploads, compression and rate limits. */
 public enum ListenerThreshold implements Threshold {
-    /** Time for a client's whole TLS handshake. */
+    /** The timeout for a client's whole TLS handshake. */
     HTTPS_HANDSHAKE_MS(Range.limit(10_000)),
     /**
-     * Time for which a connection waits to start its TLS handshake, or its WebSocket on a plain port, while the server
-     * is busy. Devices give up after 10 s.
+     * How long a connection waits to start its TLS handshake, or its WebSocket on a plain port, while the server is
+     * busy. Devices give up after 10 s.
      */
     HTTPS_HANDSHAKE_QUEUE_MS(Range.limit(9_000)),
     /**
-     * Tasks in a database's loop beyond which handshakes are held back, so that the sessions that have started can
-     * finish.
+     * The number of tasks in a database's loop above which new handshakes are delayed, so that the sessions that have
+     * started can finish.
      */
     HTTPS_BACKLOG_TASKS(Range.tunable(128, 0, 1)),
     /** Age at which a certificate from the server's own CA is replaced. It is valid for three times as long. */
     HTTPS_CERTIFICATE_RENEWAL_MS(Range.limit(30 * 24 * 3_600_000L)),
-    /** Size of a certificate file or a key file. */
+    /** The maximum size of a certificate file or a key file. */
     HTTPS_PEM_FILE_BYTES(Range.limit(1 << 20)),
 
-    /** Size of an attachment that is uploaded over HTTP. */
+    /** The maximum size of an attachment that is uploaded over HTTP. */
     HTTP_ATTACHMENT_BYTES(Range.limit(100 << 20)),
-    /** Bytes of a multipart form besides its file. */
+    /** The maximum size of a multipart form without its file. */
     HTTP_FORM_OVERHEAD_BYTES(Range.limit(1 << 20)),
-    /** Bytes of one chunk of a request that are buffered beyond what a handler has asked for. */
+    /** How many bytes of a request's chunk are buffered beyond what a handler has asked for. */
     HTTP_UNEXPECTED_CHUNK_BYTES(Range.limit(256 << 10)),
     /** Size from which a response is compressed for a client that accepts gzip. */
     HTTP_GZIP_RESPONSE_BYTES(Range.limit(1_024)),

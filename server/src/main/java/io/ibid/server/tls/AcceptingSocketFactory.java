@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Layers TLS over accepted connections. The web server calls it in the connection's own thread and then runs the
- * handshake, for which it has no time limit itself. A client that speaks plain HTTP is told so in plain HTTP.
+ * Layers TLS over accepted connections. The web server calls this factory on the connection's own thread and then runs
+ * the handshake, for which it has no time limit of its own. A client that speaks plain HTTP gets an error in plain
+ * HTTP.
  */
 final class AcceptingSocketFactory extends SSLSocketFactory {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptingSocketFactory.class);
@@ -42,8 +43,8 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     }
 
     /**
-     * Closing the result always closes the connection: otherwise TLS 1.2 would wait for the client's
-     * {@code close_notify}.
+     * Wraps a connection in TLS. Closing the result always closes the connection, because TLS 1.2 would otherwise wait
+     * for the client's {@code close_notify}.
      */
     @Override
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
@@ -86,7 +87,10 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
         }
     }
 
-    /** Any page may read this constant response. Otherwise a browser would report a wrong origin. */
+    /**
+     * Tells a plain HTTP client to use TLS. Pages of any origin may read this constant response, since a browser would
+     * otherwise report a CORS error instead.
+     */
     private static SSLException rejectPlainHttp(Socket plain) throws IOException {
         String response = "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: "
                 + USE_HTTPS.length() + "\r\nAccess-Control-Allow-Origin: *\r\nConnection: close\r\n\r\n" + USE_HTTPS;

@@ -48,7 +48,7 @@ public final class CertificateFiles implements CertificateSource {
 
     private ServerCertificate current;
 
-    /** What the files held when they were last read, usable or not. */
+    /** The contents of the files when they were last read, usable or not. */
     private Contents seen;
 
     /** Why the last reload failed, so that one cause is logged once. */
@@ -148,8 +148,7 @@ public final class CertificateFiles implements CertificateSource {
     }
 
     /**
-     * The first private key of the text, in PKCS#8, PKCS#1 or SEC1. Certificates and EC parameters before it are
-     * skipped.
+     * Parses the first private key, in PKCS#8, PKCS#1 or SEC1. Certificates and EC parameters before it are skipped.
      */
     private static PrivateKey key(String pem) throws GeneralSecurityException {
         try (PEMParser parser = new PEMParser(new StringReader(pem))) {
@@ -166,7 +165,7 @@ public final class CertificateFiles implements CertificateSource {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            // The parser's message may quote the file, so it is left out.
+            // The parser's message may quote the file, so it is omitted.
             throw new InvalidKeyException("the key file is truncated or damaged");
         }
         throw new InvalidKeyException("the key file holds no PEM private key (-----BEGIN PRIVATE KEY-----)");

@@ -1,14 +1,17 @@
 package io.ibid.server.tls;
 
 /**
- * Supplies the listener's certificate. It is asked before each handshake, so reloading and renewal need no thread.
+ * Supplies the listener's certificate. It is called before each handshake, so reloading and renewal need no thread.
  * Thread-safe.
  */
 public interface CertificateSource {
-    /** The certificate for a handshake that begins now. If a newer one cannot be had, this is the last good one. */
+    /**
+     * Returns the certificate for a handshake that begins now. If a newer one cannot be loaded, this is the last good
+     * one.
+     */
     ServerCertificate current();
 
-    /** Whether clients must present a certificate that the context of {@link #current} trusts. */
+    /** Returns whether clients must present a certificate that the context of {@link #current} trusts. */
     default boolean requiresClientCertificate() {
         return false;
     }

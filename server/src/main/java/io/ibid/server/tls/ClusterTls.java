@@ -67,7 +67,8 @@ public final class ClusterTls implements CertificateSource {
         return new JcaX509CertificateConverter()
                 .getCertificate(new JcaX509v3CertificateBuilder(
                                 NAME, BigInteger.ONE, new Date(0), Date.from(NEVER), NAME, PublicPoint.key(key))
-                        // The signatures differ, so each server's certificate has to vouch for those of the others.
+                        // ECDSA signatures differ from server to server, so each certificate must be a CA that can
+                        // vouch for the others.
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                         .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
     }
@@ -82,7 +83,7 @@ public final class ClusterTls implements CertificateSource {
         return true;
     }
 
-    /** Layers the client's side over a connection. The handshake has not begun. */
+    /** Wraps a connection as a TLS client, without beginning the handshake. */
     public SSLSocket secure(Socket plain) throws IOException {
         SSLSocket secured = (SSLSocket) certificate
                 .context()

@@ -14,24 +14,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts handshakes no faster than the processors finish them: those of TLS, or on a plain port those of WebSockets.
+ * Starts handshakes no faster than the processors finish them. It applies to TLS handshakes, or on a plain port to
+ * WebSocket upgrades.
  *
- * <p>Virtual threads are not preempted. If thousands of devices connect at once, their public-key operations stand in
- * the scheduler's queue ahead of every open connection, until keepalives and the handshakes themselves time out. So new
- * connections wait here, and only one at a time passes through the scheduler's queue. It also waits while the databases
- * are behind with the sessions that have started. A connection holds nothing during its handshake, so a slow client
- * delays no other.
+ * <p>Virtual threads are not preempted. If thousands of devices connect at once, their public-key operations fill the
+ * scheduler's queue ahead of every open connection, until keepalives and the handshakes themselves time out. So new
+ * connections wait here, and only one at a time passes through the scheduler's queue. That connection also waits while
+ * the databases have a backlog from the sessions that have started. A connection holds nothing during its handshake, so
+ * a slow client delays no other.
  *
- * <p>The newest connection goes first. Under overload the oldest client is about to give up, and its handshake would be
- * wasted. Thread-safe.
+ * <p>The newest connection goes first, because under overload the oldest client is about to give up, and its handshake
+ * would be wasted. Thread-safe.
  */
 public final class HandshakeQueue {
-    /** Why {@link #awaitTurn} has returned false. */
+    /** The reason to report when {@link #awaitTurn} returns false. */
     public static final String OVERLOADED = "more connections arrive than the processors can serve";
 
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeQueue.class);
 
-    /** Any sleep will do: it sends the thread to the end of the scheduler's queue, which a yield does not guarantee. */
+    /**
+     * Any sleep is long enough, because it moves the thread to the end of the scheduler's queue, which a yield does not
+     * guarantee.
+     */
     private static final Duration PAUSE = Duration.ofNanos(50_000);
 
     /** A database that is always busy still lets about fifty handshakes a second begin. */
@@ -39,19 +43,23 @@ public final class HandshakeQueue {
 
     private static final Duration BACKLOG_PAUSE = Duration.ofMillis(2);
 
-    /** Oldest first. Guarded by this, like {@link #isOccupied}. */
+    /** The waiting connections, oldest first. Guarded by this, like {@link #isOccupied}. */
     private final SequencedSet<CountDownLatch> waiting = new LinkedHashSet<>();
 
     private final IntSupplier backlog;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private boolean isOccupied;
 
-    /** @param backlog the most tasks that wait for the loop of any database */
+    /**
+     * Creates the queue of one port.
+     *
+     * @param backlog supplies the longest queue of tasks in any database's loop
+     */
     public HandshakeQueue(IntSupplier backlog) {
         this.backlog = backlog;
     }
 
-    /** Blocks until the caller may start its handshake. Returns false if that has taken too long. */
+    /** Blocks until the caller may start its handshake. Returns false after a timeout. */
     public boolean awaitTurn() throws InterruptedException {
         CountDownLatch turn = enter();
         try {
@@ -83,7 +91,10 @@ public final class HandshakeQueue {
         return turn;
     }
 
-    /** A connection that is no longer among the waiting ones has the turn, even if it has just timed out. */
+    /**
+     * Leaves the queue, and admits the next connection if this one was admitted. A connection that is no longer in the
+     * queue was admitted, even if it has just timed out.
+     */
     private synchronized void leave(CountDownLatch turn) {
         if (!waiting.remove(turn)) {
             isOccupied = !waiting.isEmpty();

@@ -20,12 +20,12 @@ public final class HostNames {
 
     private HostNames() {}
 
-    /** Whether a certificate can name this host. A DNS name may begin with a wildcard label. */
+    /** Returns whether a certificate can name this host. A DNS name may begin with a wildcard label. */
     public static boolean isValid(String host) {
         return IPAddress.isValid(host) || DNS_NAME.matcher(host).matches();
     }
 
-    /** The configured names, the listener's host, loopback, and this machine's name and addresses. */
+    /** Returns the configured names, the listener's host, loopback, and this machine's name and addresses. */
     static Set<String> of(String listenerHost, List<String> configured) {
         Set<String> hosts = new LinkedHashSet<>(configured);
         hosts.addAll(List.of(listenerHost.toLowerCase(Locale.ROOT), "localhost", "127.0.0.1", "::1"));

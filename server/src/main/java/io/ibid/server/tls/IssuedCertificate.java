@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * when the CA is rotated.
  */
 public final class IssuedCertificate implements CertificateSource {
-    /** A certificate is valid from before it is issued, for clients whose clocks are behind. */
+    /** A certificate is valid from before it is issued, for clients whose clocks are slow. */
     private static final Duration BACKDATING = Duration.ofDays(2);
 
     private final Supplier<Authorities> authorities;
@@ -29,7 +29,11 @@ public final class IssuedCertificate implements CertificateSource {
     private Instant issuedAt;
     private ServerCertificate current;
 
-    /** @param hosts the DNS names and IP addresses under which clients reach the listener */
+    /**
+     * Issues the first certificate.
+     *
+     * @param hosts the DNS names and IP addresses under which clients reach the listener
+     */
     public IssuedCertificate(Supplier<Authorities> authorities, Collection<String> hosts, InstantSource clock) {
         this.authorities = authorities;
         this.issuer = authorities.get();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities of the main database, as the listener sees them. It reads the stored entry at each use, so it follows
- * a rotation also on a server that does not lead that database. Thread-safe.
+ * The listener's view of the main database's certificate authorities. It reads the stored entry at each use, so it
+ * follows a rotation even on a server that does not lead that database. Thread-safe.
  */
 public final class ListenerAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerAuthority.class);
@@ -34,7 +34,11 @@ public final class ListenerAuthority {
     /** Null until the first use, because a listener with another certificate needs no CA. */
     private @Nullable Authorities loaded;
 
-    /** @param stored gives the entry of the local state; null if there is none, or if the store is not open now */
+    /**
+     * Creates the view without loading the CA.
+     *
+     * @param stored supplies the entry of the local state; null if there is none, or if the store is not open now
+     */
     public ListenerAuthority(Path folder, DataCipher cipher, String databaseId, Supplier<@Nullable Value> stored) {
         this.folder = folder;
         this.cipher = cipher;
@@ -63,7 +67,7 @@ public final class ListenerAuthority {
         }
     }
 
-    /** Waits for a while until this server's replica has a rotation. */
+    /** Waits for a limited time until this server's replica has the given generation of the CA. */
     public void awaitGeneration(long generation) {
         long deadlineNs = System.nanoTime() + CATCH_UP.toNanos();
         while (current().generation() < generation) {

@@ -23,6 +23,8 @@ public final class ServerCertificate {
     private final SSLContext context;
 
     /**
+     * Prepares a certificate for handshakes.
+     *
      * @param chain the server's certificate first, then each one's issuer
      * @throws GeneralSecurityException if the key does not belong to the first certificate
      */
@@ -30,7 +32,11 @@ public final class ServerCertificate {
         this(key, chain, new TrustManager[0]);
     }
 
-    /** @param trust verifies the certificates of the other side */
+    /**
+     * Prepares a certificate for mutual TLS.
+     *
+     * @param trust verifies the certificates of the other side
+     */
     ServerCertificate(PrivateKey key, List<X509Certificate> chain, TrustManager[] trust)
             throws GeneralSecurityException, IOException {
         this.leaf = chain.getFirst();

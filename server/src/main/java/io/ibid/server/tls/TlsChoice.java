@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether a listener uses TLS, and with which certificate. */
 public sealed interface TlsChoice {
 
-    /** Plain HTTP, and an error for any address but loopback. */
+    /** Plain HTTP. Listening on any address except loopback is an error. */
     record LoopbackOnly() implements TlsChoice {}
 
     /** Plain HTTP on any address, for a proxy on another host that terminates TLS. */
@@ -26,12 +26,12 @@ public sealed interface TlsChoice {
     /**
      * A certificate from the main database's CA.
      *
-     * @param names what it is valid for besides this machine's own names and addresses
+     * @param names the hosts for which it is valid, in addition to this machine's own names and addresses
      */
     record FromOwnAuthority(List<String> names) implements TlsChoice {}
 
     /**
-     * Loads or issues the certificate of a listener on this host; null for plain HTTP.
+     * Loads or issues the certificate of a listener on this host. Returns null for plain HTTP.
      *
      * @throws IbidException {@code validation/invalid} for unusable files, {@code transport/identity-required} from
      *     {@link LoopbackOnly}
@@ -51,7 +51,8 @@ public sealed interface TlsChoice {
     }
 
     /**
-     * Whether other machines can reach a listener on this host. False for an unknown host, which the listener reports.
+     * Returns whether other machines can reach a listener on this host. Returns false for an unknown host, which the
+     * listener reports itself.
      */
     static boolean isExposed(String host) {
         try {

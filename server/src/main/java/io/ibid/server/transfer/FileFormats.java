@@ -14,7 +14,7 @@ import java.util.Map;
  * that says what is wrong.
  */
 public interface FileFormats {
-    /** Returns the lines that tell what was done. */
+    /** Imports a file, and returns the lines of its report. */
     List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer);
 
     void export(OutputStream out, Map<String, String> options, Transfer transfer);

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** One running import or export: the database with the caller's rights, and what the caller is told. Thread-safe. */
+/**
+ * One running import or export: the database with the caller's rights, and the progress and warnings for the caller.
+ * Thread-safe.
+ */
 public final class Transfer {
     private final ServedDatabase database;
     private final Principal principal;
@@ -70,7 +73,10 @@ public final class Transfer {
         }
     }
 
-    /** Why an attachment of this length is refused, which then gives the request its status; null if it is not. */
+    /**
+     * Returns why an attachment of this length is rejected, or null if it is accepted. A rejection determines the
+     * request's status.
+     */
     public @Nullable String attachmentRefusal(long length) {
         if (!limits.attachmentBytes().isExceededBy(length)) {
             return null;
@@ -80,7 +86,9 @@ public final class Transfer {
         return "this server accepts " + Failure.size(limits.attachmentBytes().value()) + " (--max-attachment)";
     }
 
-    /** The caller's share of the memory for parsed values. A refusal gives the request its status. */
+    /**
+     * Returns the caller's share of the memory for parsed values. If it runs out, that determines the request's status.
+     */
     public ParseBudget newParseBudget() {
         return share.newParseBudget("one record", refusal -> databaseFailure = refusal);
     }
@@ -93,7 +101,11 @@ public final class Transfer {
         warnings.add(Value.of(sentence));
     }
 
-    /** @param done how much of {@code total} is done, in any unit; a total of 0 is unknown */
+    /**
+     * Updates the progress that the client is sent.
+     *
+     * @param done how much of {@code total} is done, in any unit. A total of 0 means unknown
+     */
     public void reportProgress(String phase, long done, long total, long documents) {
         progress = progress(phase, done, total, documents);
     }
@@ -107,7 +119,7 @@ public final class Transfer {
                 .build();
     }
 
-    /** Runs the action once the client has left, its key is no longer valid, or the server stops. */
+    /** Runs the action once the client has disconnected, its key is no longer valid, or the server stops. */
     public void whenCancelled(Runnable action) {
         var unused = cancelled.thenRun(action);
     }
@@ -124,7 +136,10 @@ public final class Transfer {
         return new Value.Array(List.copyOf(warnings));
     }
 
-    /** The failure for the client. If a statement or an attachment has caused it, it has their status and code. */
+    /**
+     * Returns the failure for the client. If a statement or an attachment has caused it, it has the status and code of
+     * that cause.
+     */
     Failure failure(Throwable cause) {
         Failure reported = Failure.of(cause, Deadline.ofRequest());
         Failure statement = databaseFailure;

@@ -160,7 +160,10 @@ public final class TransferHandler {
                 exchange.limits());
     }
 
-    /** Returns or throws only after the work has ended, so that the caller can remove its file. */
+    /**
+     * Runs the work on its own thread. This method returns or throws only after the work has ended, so that the caller
+     * can remove its file.
+     */
     private <T> T run(Exchange exchange, Transfer transfer, TransferResponse response, Callable<T> work)
             throws InterruptedException {
         FutureTask<T> task = new FutureTask<>(work);
@@ -200,7 +203,8 @@ public final class TransferHandler {
     }
 
     /**
-     * The failure of a cancelled import says how many documents it has left behind, so it is kept beside the reason.
+     * Combines a failure with the reason for cancelling. The failure of a cancelled import says how many documents were
+     * already written, so the message keeps both.
      */
     private static Refusal explain(Failure failure, @Nullable Failure reasonToCancel) {
         return reasonToCancel == null

@@ -53,7 +53,7 @@ sealed interface TransferResponse {
                 .build();
     }
 
-    /** Passes the file on in pieces, for as long as the caller's credential is valid. */
+    /** Passes the file on in pieces, and stops if the caller's credential becomes invalid. */
     private static void copy(Spool file, Exchange exchange, PieceWriter pieces) throws IOException {
         file.sendTo(new OutputStream() {
             @Override
