@@ -146,7 +146,6 @@ public final class Bench {
                 "query/join-1000-by-index");
         List<String> beyondCache = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
         return List.of(
-                Step.unwarmed(find(cold, "cold/open"), Settings.ROUNDS_MIN),
                 Step.unwarmed(find(cold, "cold/first-10k"), Settings.ROUNDS_MIN),
                 Step.unwarmed(find(cold, "cold/first-100k"), FEW_ROUNDS),
                 Step.unwarmed(find(cold, "cold/update"), FEW_ROUNDS),

@@ -16,8 +16,17 @@ import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices:
- * docs/internals/decisions/storage.md.
+ * RocksDB's options, and the native objects that must live as long as the database. The main choices are:
+ *
+ * <ul>
+ *   <li>SST files are uncompressed and mapped. A row of a scan takes 360 ns, against 1,080 with LZ4 and a block cache.
+ *       A block cache alone is a quarter faster while all data fits, and a third slower when it does not.
+ *   <li>Memtables are flushed before closing, or the next opening would take 0.5 to 1.6 s instead of 26 ms.
+ *   <li>{@code removeOnce} is SingleDelete. A seek over an entry that has moved 200,000 times takes 6 ms instead of
+ *       138. Such a key must never be overwritten or plainly deleted, or old values come back.
+ *   <li>A failed flush or compaction needs a reopening, unless the disk was only full. RocksDB's Java API cannot
+ *       resume, and without paranoid checks it would not halt on corruption either.
+ * </ul>
  */
 final class Settings implements AutoCloseable {
 
