@@ -10,7 +10,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who made an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own
+ * The writer of an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own
  * ({@link Author}). Bit 127 (the first bit of the first byte) is set for the actors of INITIAL documents and clear for
  * all others. Immutable.
  */
@@ -19,7 +19,7 @@ public final class Actor implements Comparable<Actor> {
     /** Length of {@link #bytes()}. */
     public static final int LENGTH = 16;
 
-    /** The actor of {@link Dot#ZERO}; nobody writes under it. */
+    /** The actor of {@link Dot#ZERO}; no store writes under it. */
     public static final Actor ZERO = new Actor(0, 0);
 
     private static final byte[] INITIAL_PREFIX = "init".getBytes(StandardCharsets.US_ASCII);
@@ -32,7 +32,7 @@ public final class Actor implements Comparable<Actor> {
         this.low = low;
     }
 
-    /** The actor of these 16 bytes. */
+    /** Returns the actor of these 16 bytes. */
     public static Actor of(byte[] bytes) {
         if (bytes.length != LENGTH) {
             throw new IllegalArgumentException("an actor has 16 bytes, not " + bytes.length);
@@ -41,15 +41,15 @@ public final class Actor implements Comparable<Actor> {
         return new Actor(buffer.getLong(), buffer.getLong());
     }
 
-    /** The actor of a hash's first 16 bytes, which is never that of an INITIAL document. */
+    /** Returns the actor of a hash's first 16 bytes, which is never that of an INITIAL document. */
     static Actor ofHash(byte[] hash) {
         Actor actor = of(Arrays.copyOf(hash, LENGTH));
         return new Actor(actor.high & Long.MAX_VALUE, actor.low);
     }
 
     /**
-     * The actor that writes an INITIAL document: a function of what is written, so that equal seeds are one event
-     * everywhere.
+     * Returns the actor that writes an INITIAL document. It is a hash of the content, so that equal seeds are the same
+     * event on every replica.
      *
      * @param canonicalContent the typed content, see {@link InitialContent#canonicalBytes()}
      */
@@ -82,7 +82,7 @@ public final class Actor implements Comparable<Actor> {
         return high < 0;
     }
 
-    /** A new array of 16 bytes, big-endian. */
+    /** Returns a new array of 16 bytes, big-endian. */
     public byte[] bytes() {
         return ByteBuffer.allocate(LENGTH).putLong(high).putLong(low).array();
     }
@@ -103,7 +103,7 @@ public final class Actor implements Comparable<Actor> {
         return Long.hashCode(high * 31 + low);
     }
 
-    /** 32 hexadecimal digits. */
+    /** Returns 32 hexadecimal digits. */
     @Override
     public String toString() {
         return Hex.format(bytes());

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event table of a document: at which local commit each dot that still has a cell arrived here. Local knowledge
- * that is never sent; it answers "what is new since my commit C". A whole event arrives at once, so a document has one
- * to four entries as a rule, however many fields it has. Sorted by dot, immutable.
+ * The event table of a document: for each dot that still has a cell, the local commit at which it arrived. The table is
+ * local and never sent. It finds the changes since a commit of this store. All cells of an event arrive together, so a
+ * document usually has one to four entries, however many fields it has. Sorted by dot. Immutable.
  */
 public final class Arrivals {
 
-    /** The commit of a dot that is written but not committed yet: after everything. */
+    /** The commit of a dot that is written but not committed yet. It is greater than all real commits. */
     public static final long PENDING = Long.MAX_VALUE;
 
     public static final Arrivals NONE = new Arrivals(new Dot[0], new long[0]);
@@ -24,7 +24,7 @@ public final class Arrivals {
     }
 
     /**
-     * Takes over the two parallel arrays.
+     * Takes ownership of the two parallel arrays.
      *
      * @throws IllegalArgumentException unless the dots ascend strictly
      */
@@ -52,12 +52,12 @@ public final class Arrivals {
         return commits[index];
     }
 
-    /** The dot's position, or a negative number. */
+    /** Returns the dot's position, or a negative number. */
     public int indexOf(Dot dot) {
         return Arrays.binarySearch(dots, dot);
     }
 
-    /** The commit at which the dot arrived, {@link #PENDING} for a dot that is not here. */
+    /** Returns the commit at which the dot arrived, or {@link #PENDING} for an unknown dot. */
     public long get(Dot dot) {
         if (dots.length == 1) {
             return dots[0].equals(dot) ? commits[0] : PENDING;
@@ -66,15 +66,12 @@ public final class Arrivals {
         return index < 0 ? PENDING : commits[index];
     }
 
-    /**
-     * The table of exactly the dots that have a cell in the slots; those that are new here arrive with the given
-     * commit.
-     */
+    /** Returns the table of exactly the dots that have a cell in the slots. New dots arrive at the given commit. */
     Arrivals settled(Slots slots, long commit) {
         return settled(distinctDots(slots), commit);
     }
 
-    /** The table of exactly these dots, which may repeat; those that are new here are {@link #PENDING}. */
+    /** Returns the table of exactly these dots, which may repeat. New dots are {@link #PENDING}. */
     public Arrivals of(Dot[] cells) {
         if (cells.length == 1) {
             return settled(cells, PENDING);
@@ -98,7 +95,7 @@ public final class Arrivals {
         return new Arrivals(live, arrived);
     }
 
-    /** The dots of all cells, each once, sorted. */
+    /** Returns the dots of all cells, each once, sorted. */
     static Dot[] distinctDots(Slots slots) {
         Dot[] found = new Dot[4];
         int n = 0;
@@ -129,7 +126,7 @@ public final class Arrivals {
         return Arrays.copyOf(found, distinct);
     }
 
-    /** Finds the few dots that make up nearly all documents; the sort takes care of the rest. */
+    /** Checks the first few dots, which make up nearly all documents. The later sort removes any other duplicates. */
     private static boolean isAmongFirst(Dot[] found, int n, Dot dot) {
         for (int i = Math.min(n, 8) - 1; i >= 0; i--) {
             if (found[i].equals(dot)) {

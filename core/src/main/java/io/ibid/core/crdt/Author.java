@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 public record Author(Actor name) {
     private static final long OPENING_BITS = 0xffff_ffffL;
 
-    /** The author of a device's store in one epoch: different whenever one of the three is. */
+    /** Returns the author of a device's store in one epoch. It differs whenever one of the three arguments does. */
     public static Author derive(byte[] devicePublicKey, byte[] storeId, long epoch) {
         MessageDigest digest = Sha256.digest();
         digest.update(devicePublicKey);
@@ -40,12 +40,15 @@ public record Author(Actor name) {
         return new Author(Actor.ofHash(digest.digest()));
     }
 
-    /** The author that takes over a document of which this one has discarded events. */
+    /** Returns the author that takes over a document of which this author has discarded events. */
     public Author successor() {
         return new Author(Actor.ofHash(Sha256.digest().digest(name.bytes())));
     }
 
-    /** Recognizes the actors of a device's store: those of its first epochs, each with so many successors. */
+    /**
+     * Returns a test for the actors of a device's store: those of its first epochs, each with the given number of
+     * successors.
+     */
     public static Predicate<Actor> actorsOf(byte[] devicePublicKey, byte[] storeId, long epochs, int successors) {
         Set<Actor> prefixes = new TreeSet<>();
         for (long epoch = 0; epoch < epochs; epoch++) {
@@ -57,7 +60,7 @@ public record Author(Actor name) {
         return actor -> prefixes.contains(prefixOf(actor));
     }
 
-    /** The bytes that an actor shares with all other actors of its author, padded with zeros. */
+    /** Returns the bytes that an actor shares with all other actors of its author, padded with zeros. */
     public static Actor prefixOf(Actor actor) {
         return new Actor(actor.high(), actor.low() & ~OPENING_BITS);
     }
@@ -67,7 +70,7 @@ public record Author(Actor name) {
         return new Author(one).owns(other);
     }
 
-    /** This author's actor in one opening of its store. */
+    /** Returns this author's actor in one opening of its store. */
     public Actor actor(int opening) {
         return Ablation.ONEACTOR.isOn()
                 ? name
@@ -79,11 +82,11 @@ public record Author(Actor name) {
     }
 
     /**
-     * The actor under which an opening writes a document that has all events of this author.
+     * Returns the actor under which an opening writes a document that has all events of this author.
      *
-     * <p>Every actor stays in the version vector for good. So a document that has its share of this author's actors
+     * <p>Every actor stays in the version vector for ever. So a document that has its share of this author's actors
      * gets no further one, and each opening draws one of them. Two histories of a store then collide only if they draw
-     * the same.
+     * the same actor.
      */
     public Actor actorFor(VersionVector document, int opening) {
         Actor own = actor(opening);
@@ -98,9 +101,9 @@ public record Author(Actor name) {
     }
 
     /**
-     * The time of the last event that this store has written in the document as this author; 0 for none. A version with
-     * that event has all earlier ones. The opening's own event goes first, because a later one can only be from a copy
-     * of the store.
+     * Returns the time of the last event that this store has written in the document as this author, or 0 if there is
+     * none. A version with that event has all earlier ones. The opening's own event takes precedence, because a later
+     * one can only come from a copy of the store.
      */
     public long lastEvent(VersionVector document, int opening) {
         long last = document.get(actor(opening));
@@ -134,7 +137,7 @@ public record Author(Actor name) {
         return !hasEvent(document, discardedHlc) && !Ablation.AMNESIA.isOn();
     }
 
-    /** A version vector is sorted, so the actors of one author stand together. */
+    /** A version vector is sorted, so the actors of one author are adjacent. */
     private int firstIndex(VersionVector document) {
         int index = document.indexOf(prefixOf(name));
         return index < 0 ? -index - 1 : index;

@@ -3,10 +3,10 @@ package io.ibid.core.crdt;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 
-/** What one event left in one slot. Immutable. */
+/** The value or removal that one event has left in one slot. Immutable. */
 public sealed interface Cell {
 
-    /** The removal of what the event saw here. Never beats a concurrent value. */
+    /** Removes the cells that the event has seen in this slot. It never wins over a concurrent value. */
     Cell TOMB = new Tomb();
     /** The document was inserted. */
     Cell EXISTS = new Exists();
@@ -14,8 +14,7 @@ public sealed interface Cell {
     Cell MAP_MARKER = new MapMarker();
 
     /**
-     * The type of the variant that this cell belongs to: {@link SlotKey#rank()}, and -1 for a removal, which may stand
-     * anywhere.
+     * Returns the type of the cell's variant, as {@link SlotKey#rank()}. A removal, which may be in any slot, has -1.
      */
     int rank();
 
@@ -38,8 +37,8 @@ public sealed interface Cell {
     /**
      * One actor's share of a counter since a RESTART.
      *
-     * @param epoch the dot of that RESTART, or {@link Dot#ZERO} for increments of a counter that nobody restarted
-     * @param base what the RESTART set; carried on by the increments of the actor that made it
+     * @param epoch the dot of that RESTART, or {@link Dot#ZERO} for increments of a counter that was never restarted
+     * @param base the value that the RESTART set; the increments of the restarting actor carry it on
      * @param increment the sum of the actor's increments in this epoch (wraps at 64 bits)
      */
     record Counter(Dot epoch, long base, long increment) implements Cell {

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Slot keys and cells as bytes, the same in the change log and on the wire: values are deterministic CBOR, numbers
- * varints (signed ones in zigzag form), a key is its depth, its names and the rank of its type. What does not come out
- * of the writer is refused.
+ * Encodes slot keys and cells, in the same form for the change log and for the wire. Values are deterministic CBOR, and
+ * numbers are varints (signed ones in zigzag form). A key consists of its depth, its names and the rank of its type.
+ * The decoder rejects all bytes that the encoder cannot produce.
  */
 public final class CellCodec {
 
@@ -23,7 +23,7 @@ public final class CellCodec {
 
     private CellCodec() {}
 
-    /** The cell as everybody writes it, to compare two that claim one dot. */
+    /** Returns an encoding that is the same on every replica, to compare two cells that claim the same dot. */
     static byte[] canonicalBytes(Cell cell) {
         ByteWriter out = new ByteWriter();
         write(out, cell, DotCodec.PLAIN);
@@ -50,7 +50,7 @@ public final class CellCodec {
     /**
      * Reads a cell of the slot.
      *
-     * @throws MalformedException unless it is one that may stand there
+     * @throws MalformedException unless the cell is valid for that slot
      */
     public static Cell read(ByteReader in, SlotKey key, DotCodec dots) {
         int kind = in.u8();
@@ -95,7 +95,7 @@ public final class CellCodec {
     }
 
     /**
-     * The key of a path and a rank as they were read.
+     * Returns the key of a path and a rank as they were read.
      *
      * @throws MalformedException when there is no such slot
      */

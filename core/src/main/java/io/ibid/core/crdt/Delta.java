@@ -8,19 +8,21 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica tells another about a document. It is merged like a whole document, but it holds only the slots in
- * which something is new; for the others it names, in {@code floor}, what the receiver must have already. So it fits
- * every receiver that knows at least the floor, whatever else it knows and from whom.
+ * The changes of a document that one replica sends to another. A delta is merged like a whole document, but holds only
+ * the slots that have new cells. For the other slots, its {@code floor} names the events that the receiver must already
+ * have. So a delta applies at every receiver that has at least the floor, whatever else that receiver has merged.
  *
  * <p>Immutable; the slots must not be changed.
  *
  * @param vv all events of the sender's document
- * @param reap removal events that left no cell behind (DELETE, UNSET of a big map, purged removals)
- * @param epochs per path of a counter the greatest epoch that a removal has seen there; {@link Dot#ZERO} is left out
- * @param slots whole slots with at least one unknown cell; all slots when complete
- * @param complete the receiver may lack a removal in {@code reap}: a slot that is not here has been removed
- * @param floor events the receiver must have; empty when complete
- * @param hint of a document tombstone: what its last values were
+ * @param reap the removal events that left no cell (DELETE, UNSET of a big map, purged removals)
+ * @param epochs for each path of a counter, the greatest epoch that a removal has seen there; {@link Dot#ZERO} is left
+ *     out
+ * @param slots the whole slots that have at least one cell unknown to the receiver; all slots if the delta is complete
+ * @param complete whether an absent slot means a removed slot. This is needed if the receiver may lack a removal in
+ *     {@code reap}
+ * @param floor the events that the receiver must have; empty if the delta is complete
+ * @param hint the last values of a deleted document
  */
 public record Delta(
         VersionVector vv,
@@ -31,28 +33,28 @@ public record Delta(
         VersionVector floor,
         @Nullable Hint hint) {
 
-    /** No counter was ever removed. */
+    /** The epochs of a document from which no counter was ever removed. */
     static final SortedMap<Path, Dot> NO_EPOCHS = Collections.emptySortedMap();
 
     /**
-     * Says only which events there are. Like every delta it fits who knows its floor: here that is who has all of it
-     * already.
+     * Returns a delta that only names the events. Its floor is the whole vector, so it applies only at a receiver that
+     * has them all.
      */
     public static Delta digest(VersionVector vv) {
         return new Delta(vv, VersionVector.EMPTY, NO_EPOCHS, new Slots(0), false, vv, null);
     }
 
-    /** Whether it brings nothing but the names of events. */
+    /** Whether the delta only names events, and carries no changes. */
     public boolean isDigest() {
         return slots.size() == 0 && !complete && reap.isEmpty() && epochs.isEmpty() && hint == null && floor.equals(vv);
     }
 
-    /** How many different dots its cells have. */
+    /** Returns the number of distinct dots among the cells. */
     public int countDots() {
         return Arrivals.distinctDots(slots).length;
     }
 
-    /** Whether it says that the document is deleted. */
+    /** Whether the delta describes a deleted document. */
     public boolean isTombstone() {
         for (int i = 0; i < slots.size(); i++) {
             if (slots.slot(i).isLive()) {
@@ -63,8 +65,8 @@ public record Delta(
     }
 
     /**
-     * What every decoder must check before a delta is used: that it is one which some document can have. A delta that
-     * passes cannot make {@link Document#merge} fail.
+     * Checks that some document could have produced this delta. Every decoder must call this, because
+     * {@link Document#merge} cannot fail on a delta that passes.
      *
      * @return this
      * @throws MalformedException naming what is wrong

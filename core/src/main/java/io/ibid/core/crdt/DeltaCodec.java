@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A delta as self-contained bytes, for the change log, staging and tests (a session has its own form with
- * dictionaries):
+ * Encodes a delta as self-contained bytes, for the change log, staging and tests. A session has its own encoding with
+ * dictionaries.
  *
  * <pre>
  * flags      1 byte: 1 complete, 2 with hint
@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * </pre>
  *
  * Counts and times are varints; a dot is a position in vv and a distance to the time there, so none can lie beyond it.
- * Everything is sorted, and there is one encoding of every delta.
+ * Everything is sorted, and every delta has exactly one encoding.
  */
 public final class DeltaCodec {
 
@@ -80,9 +80,9 @@ public final class DeltaCodec {
     }
 
     /**
-     * The delta of these bytes, all of them.
+     * Decodes a delta that takes up the whole array.
      *
-     * @throws MalformedException unless they are what {@link #encode} makes of some valid delta
+     * @throws MalformedException unless the bytes are the result of {@link #encode} for a valid delta
      */
     public static Delta decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
@@ -91,7 +91,7 @@ public final class DeltaCodec {
         return delta;
     }
 
-    /** Reads one delta and stops behind it. */
+    /** Reads one delta and stops after it. */
     public static Delta read(ByteReader in) {
         int flags = in.u8();
         if (flags > (COMPLETE | HINT)) {
@@ -108,7 +108,7 @@ public final class DeltaCodec {
             Hint hint = (flags & HINT) == 0 ? null : readHint(in);
             return new Delta(vv, reap, epochs, slots, complete, floor, hint).requireValid();
         } catch (IllegalArgumentException e) {
-            // The constructors of sorted things refuse what is not sorted.
+            // The {@code ofSorted} factories reject unsorted input.
             throw new MalformedException("a delta is out of order: " + e.getMessage());
         }
     }

@@ -12,20 +12,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one replicated document: a causal delta-CRDT (Almeida, Shoker, Baquero 2018) made of cells under dots
- * and a version vector as causal context.
+ * The state of one replicated document: a causal delta-CRDT (Almeida, Shoker, Baquero 2018) that consists of cells
+ * under dots, with a version vector as its causal context.
  *
- * <p>A cell that one side has and the other lacks was either removed there (its dot is covered by the other side's
- * vector) or is new to it (not covered). That is all there is to merging, and it is why concurrent values of a register
- * are all kept although only the greatest dot is shown: were the loser dropped at merge, a concurrent DELETE that has
- * seen only the winner would leave nothing on one replica and the loser on another, with equal vectors, and nothing
- * would ever repair it.
+ * <p><b>Merging.</b> If one side has a cell that the other lacks, the other side has either removed it (its vector
+ * covers the dot) or never seen it (its vector does not). That is the whole merge rule. It requires keeping all
+ * concurrent values of a register, although only the one with the greatest dot is shown. If a merge dropped the loser,
+ * a concurrent DELETE that has seen only the winner would leave nothing on one replica and the loser on another. Their
+ * vectors would be equal, so nothing would ever repair the difference.
  *
- * <p>Equal version vectors mean equal live cells. Removals that left no cell are remembered in {@link #reap()}; a
- * receiver that may lack one of them gets the complete state, in which absence means removal. So field removals need no
- * lifetime: their cells can be purged at any time ({@link #reapTombs}).
+ * <p><b>Removals.</b> Equal version vectors imply equal live cells. Removals that left no cell are recorded in
+ * {@link #reap()}. A receiver that may lack one of them gets the complete state, in which absence means removal. So
+ * field removals need no minimum lifetime, and their cells can be purged at any time ({@link #reapTombs}).
  *
- * <p>Mutable, confined to whoever uses it. Writes go through {@link Edit}, everything else through {@link #merge}.
+ * <p>Mutable, and confined to one thread. Local writes go through {@link Edit}, and all other changes through
+ * {@link #merge}.
  */
 public final class Document {
 
@@ -39,10 +40,10 @@ public final class Document {
     @Nullable
     Hint hint;
 
-    /** A document of which nothing is known. */
+    /** Creates a blank document, without any events. */
     public Document() {}
 
-    /** Puts together what a store has kept; the slots and the map are taken over. */
+    /** Assembles a document from its stored parts. Takes ownership of the slots and the map. */
     public static Document restore(
             VersionVector vv,
             VersionVector reap,
@@ -62,37 +63,37 @@ public final class Document {
         return document;
     }
 
-    /** A document that can be changed without changing this one. */
+    /** Returns a document that can be changed without changing this one. */
     public Document copy() {
         return restore(vv, reap, reapCommit, epochs, slots.copy(), arrivals, hint);
     }
 
     // ---- state
 
-    /** All events that are included. */
+    /** Returns all events that are included. */
     public VersionVector vv() {
         return vv;
     }
 
-    /** Removal events that left no cell. */
+    /** Returns removal events that left no cell. */
     public VersionVector reap() {
         return reap;
     }
 
     /**
-     * The local commit at which {@link #reap()} grew last, {@link Arrivals#PENDING} before it is committed, 0 for
-     * never.
+     * Returns the local commit at which {@link #reap()} last grew: {@link Arrivals#PENDING} if that is not committed
+     * yet, and 0 if it never grew.
      */
     public long reapCommit() {
         return reapCommit;
     }
 
-    /** Per path of a counter the greatest epoch that a removal has seen there. Unmodifiable. */
+    /** Returns, for each path of a counter, the greatest epoch that a removal has seen there. Unmodifiable. */
     public SortedMap<Path, Dot> epochs() {
         return Collections.unmodifiableSortedMap(epochs);
     }
 
-    /** The cells. To be read only. */
+    /** Returns the cells, which the caller must not change. */
     public Slots slots() {
         return slots;
     }
@@ -101,22 +102,24 @@ public final class Document {
         return arrivals;
     }
 
-    /** The local commit at which the dot of a cell arrived, {@link Arrivals#PENDING} before it is committed. */
+    /**
+     * Returns the local commit at which a cell's dot arrived, or {@link Arrivals#PENDING} if it is not committed yet.
+     */
     public long arrivedAt(Dot dot) {
         return arrivals.get(dot);
     }
 
-    /** Of a document tombstone, what its last values were; else null. */
+    /** Returns the last values that a deleted document keeps, or null if there are none. */
     public @Nullable Hint hint() {
         return hint;
     }
 
-    /** Whether nothing was ever known of this document: it is neither there nor deleted. */
+    /** Whether the document has no events at all, so that it neither exists nor is deleted. */
     public boolean isBlank() {
         return vv.isEmpty();
     }
 
-    /** Whether any cell but removals is left, shown or not. */
+    /** Whether any cell other than a removal is left, shown or not. */
     public boolean hasLiveCells() {
         for (int i = 0; i < slots.size(); i++) {
             if (slots.slot(i).isLive()) {
@@ -126,20 +129,23 @@ public final class Document {
         return false;
     }
 
-    /** Whether an author's INSERT is not deleted. */
+    /** Whether the document has an INSERT that no DELETE has removed. */
     public boolean exists() {
         Slot slot = slots.size() == 0 || slots.key(0).type() != null ? null : slots.slot(0);
         return slot != null && slot.isLive();
     }
 
-    /** Whether it was inserted and has no field, nor the memory of one that its next writer would have to heed. */
+    /**
+     * Whether the document exists and has no other slots, nor a counter epoch that its next writer would have to
+     * respect.
+     */
     public boolean hasOnlyExist() {
         return slots.size() == 1 && epochs.isEmpty() && exists();
     }
 
     /**
-     * Whether readers see the document: an author's INSERT is not deleted, or a field has survived a DELETE by being
-     * updated concurrently (a husk) and husks are shown.
+     * Whether readers see the document. They do if it {@linkplain #exists exists}, or if husks are shown and a
+     * concurrently updated field has survived a DELETE.
      */
     public boolean visible(boolean hideHusks) {
         if (exists()) {
@@ -153,25 +159,29 @@ public final class Document {
         return false;
     }
 
-    /** Whether it was deleted and nothing of it has survived: what is left only tells other replicas so. */
+    /**
+     * Whether the document was deleted and no field has survived. The remaining state only carries the deletion to
+     * other replicas.
+     */
     public boolean isTombstone() {
         return !isBlank() && !visible(false);
     }
 
-    /** What readers are shown, with all that is hidden behind it. */
+    /** Returns the values that readers see, together with the hidden variants. */
     public Reading reading() {
         return Variants.read(this);
     }
 
     /**
-     * The values that concurrent writes have left at the path, what is shown first: one element per live cell of a
-     * register or an attachment, one for each other type. Empty when the field is absent.
+     * Returns the values that concurrent writes have left at the path, the shown one first. There is one element for
+     * each live cell of a register or an attachment, and one for each other type. The list is empty if the field is
+     * absent.
      */
     public List<Sibling> siblings(Path path) {
         return Variants.siblings(this, path);
     }
 
-    /** The greatest counter epoch that a removal has seen at the path, {@link Dot#ZERO} for none. */
+    /** Returns the greatest counter epoch that a removal has seen at the path, {@link Dot#ZERO} for none. */
     Dot epoch(Path path) {
         Dot epoch = epochs.isEmpty() ? null : epochs.get(path);
         return epoch == null ? Dot.ZERO : epoch;
@@ -180,9 +190,9 @@ public final class Document {
     // ---- writing
 
     /**
-     * Begins a local event. One edit per document and transaction: its later statements write with the same one.
+     * Begins a local event. A transaction has one event for each document, which its later statements continue.
      *
-     * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Author}
+     * @param dot has a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Author}
      *     allows
      */
     public Edit edit(Dot dot) {
@@ -190,14 +200,14 @@ public final class Document {
     }
 
     /**
-     * Continues with an event on a copy that was edited before under the same dot; {@code before} is the vector when it
-     * began.
+     * Continues an event on a copy that was already edited under the same dot. {@code before} is the version vector at
+     * the event's beginning.
      */
     public Edit edit(Dot dot, VersionVector before) {
         return new Edit(this, dot, before);
     }
 
-    /** Gives what was edited since the last commit its commit id. {@link #merge} does it by itself. */
+    /** Assigns a commit id to the events that are still pending. {@link #merge} does this by itself. */
     public void stamp(long commit) {
         arrivals = arrivals.settled(slots, commit);
         if (reapCommit == Arrivals.PENDING) {
@@ -206,13 +216,13 @@ public final class Document {
     }
 
     /**
-     * Purges field removals: their cells go, their dots go into {@link #reap()}. Safe at any time and without asking
-     * anybody; a peer that lacks one of them gets the complete state from now on. Slots with a live cell are left
-     * alone.
+     * Purges field removals: drops their cells, and adds their dots to {@link #reap()}. This is safe at any time and
+     * needs no coordination, because a peer that lacks one of them gets the complete state from now on. Slots with a
+     * live cell are left alone.
      *
-     * @param beforeMs removals made before this time (milliseconds since 1970, by their dots) go
-     * @param keep of the later ones, so many of the newest stay
-     * @return how many slots went; when not 0, the record must be written although the vector is the same
+     * @param beforeMs removals whose dots are before this time (milliseconds since 1970) are purged
+     * @param keep how many of the later removals stay, counted from the newest
+     * @return the number of purged slots. Unless it is 0, the record must be written although the vector is unchanged
      */
     public int reapTombs(long beforeMs, int keep) {
         List<Integer> tombs = new ArrayList<>();
@@ -235,7 +245,7 @@ public final class Document {
             kept[tombs.get(reaped)] = false;
             for (int i = 0; i < slot.size() && !Ablation.NOREAP.isOn(); i++) {
                 reap = reap.with(slot.dot(i));
-                // Peers who had this removal by commit C still have it, so this is not news to them.
+                // Uses the removal's own commit, because peers that have synced up to it need no new delta.
                 reapCommit = Math.max(reapCommit, arrivedAt(slot.dot(i)));
             }
             reaped++;
@@ -262,28 +272,28 @@ public final class Document {
 
     // ---- exchanging
 
-    /** What a receiver with this knowledge lacks. */
+    /** Returns the delta that a receiver in this state lacks. */
     public Delta extract(Known known) {
         return Extraction.extract(this, known);
     }
 
     /**
-     * The dots of all cells that a receiver with this knowledge lacks, and {@link #reap()} when it has grown since: a
-     * receiver that covers all of them has every event of this document.
+     * Returns the dots of all cells that a receiver in this state lacks, and those of {@link #reap()} if that has grown
+     * since. A receiver that covers all of them has every event of this document.
      */
     public List<Dot> digest(Known known) {
         return Extraction.digest(this, known);
     }
 
-    /** Whether this document knows what the delta takes for granted. */
+    /** Whether this document has all events of the delta's floor. */
     public boolean applicable(Delta delta) {
         return Ablation.NOFLOOR.isOn() || delta.floor().isAtMost(vv);
     }
 
     /**
-     * Joins the delta into this document. Total on everything that {@link Delta#requireValid} accepts.
+     * Joins the delta into this document. Never fails on a delta that {@link Delta#requireValid} accepts.
      *
-     * @param delta one that is {@link #applicable}
+     * @param delta must be {@link #applicable}
      * @param commit the local commit that this merge is part of
      */
     public MergeOutcome merge(Delta delta, long commit) {

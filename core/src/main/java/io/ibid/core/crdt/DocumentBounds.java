@@ -6,27 +6,29 @@ import io.ibid.core.threshold.StoreThreshold;
 import java.util.function.Supplier;
 
 /**
- * The bounds on the actors and dots of a document. Neither a write nor a merge may pass them, but a deletion always
+ * The bounds on the actors and dots of a document. Neither a write nor a merge may exceed them, but a deletion always
  * succeeds. Stateless.
  */
 public final class DocumentBounds {
 
     private DocumentBounds() {}
 
-    /** Whether a document with so many actors and dots can take one more of each. */
+    /** Whether a document with these numbers of actors and dots can take one more of each. */
     public static boolean hasRoom(int actors, int dots) {
         return !StoreThreshold.DOCUMENT_ACTORS.isReachedBy(actors) && !StoreThreshold.DOCUMENT_DOTS.isReachedBy(dots);
     }
 
-    /** Whether the delta fits a document of at most so many actors and dots, even if all of its own are new. */
+    /**
+     * Whether the delta fits a document with at most these numbers of actors and dots, even if all the delta's are new.
+     */
     public static boolean surelyFits(int actors, int dots, Delta delta) {
         return actors + delta.vv().size() <= StoreThreshold.DOCUMENT_ACTORS.value()
                 && dots + delta.slots().cells() <= StoreThreshold.DOCUMENT_DOTS.value();
     }
 
     /**
-     * Whether the delta may be merged. A document that is already beyond a bound takes every delta that adds nothing to
-     * that count.
+     * Whether the delta may be merged. A document that is already beyond a bound accepts every delta that adds nothing
+     * to that count.
      */
     public static boolean fits(Document document, Delta delta) {
         if (surelyFits(document.vv.size(), document.arrivals.size(), delta) || delta.isTombstone()) {

@@ -4,10 +4,13 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 
-/** How dots inside cells are written; those who have a dictionary of actors at hand write them shorter. */
+/** Encodes the dots inside cells. An implementation that has a dictionary of actors needs fewer bytes. */
 public interface DotCodec {
 
-    /** Actor in full, time as a varint: the same bytes everywhere, so two cells can be compared by them. */
+    /**
+     * Writes the whole actor, and the time as a varint. The bytes are the same on every replica, so cells can be
+     * compared by them.
+     */
     DotCodec PLAIN = new DotCodec() {
         @Override
         public void write(ByteWriter out, Dot dot) {
@@ -28,9 +31,9 @@ public interface DotCodec {
     Dot read(ByteReader in);
 
     /**
-     * Dots as a position in a document's vector and a distance to its time there: three bytes where the plain form
-     * has 25. What is read is {@link Dot#ZERO} or covered by the vector; anything else is malformed. One instance reads
-     * one stream.
+     * Returns a codec that writes a dot as a position in the document's vector and a distance to that entry's time.
+     * That takes three bytes, against 25 in the plain form. A decoded dot is {@link Dot#ZERO} or covered by the vector;
+     * anything else is malformed. One instance reads one stream.
      */
     static DotCodec within(VersionVector vv) {
         return new DotCodec() {
@@ -61,7 +64,7 @@ public interface DotCodec {
                     throw new MalformedException("a dot has a timestamp before the epoch");
                 }
                 long hlc = vv.hlc(index) - distance;
-                // Neighbours mostly share their event: let them share the object as well.
+                // Neighbouring cells mostly have the same event, and can share the object too.
                 if (hlc != last.hlc() || !vv.actor(index).equals(last.actor())) {
                     last = new Dot(hlc, vv.actor(index));
                 }

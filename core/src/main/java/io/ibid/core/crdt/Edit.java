@@ -13,17 +13,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One local event on one document: everything that a transaction writes in it, under one dot.
+ * One local event on one document: all writes of a transaction to it, under one dot.
  *
- * <p>A statement starts with what it is ({@link #insert}, {@link #update}, {@link #delete}, {@link #initial}) and then
- * writes fields. A write replaces all cells that it finds in its slot, those that readers do not see included: it has
- * seen them, so it supersedes them everywhere. Counters are the exception, there everybody has a cell of his own.
+ * <p>A statement first calls the method for its kind ({@link #insert}, {@link #update}, {@link #delete} or
+ * {@link #initial}), and then writes fields. A write replaces all cells in its slot, including those that readers do
+ * not see. The event has seen them, so it supersedes them on every replica. Counters are the exception: there each
+ * actor has a cell of its own.
  *
- * <p>The document is changed at once; {@link #delta()} is the change, for the log and for other replicas.
+ * <p>The document is changed at once. {@link #delta()} returns the change, for the log and for other replicas.
  */
 public final class Edit implements FieldWriter {
 
-    /** The time of every INITIAL event: before everything else. */
+    /** The time of every INITIAL event, which is before all others. */
     public static final long INITIAL_HLC = 1;
 
     private final Document document;
@@ -42,7 +43,7 @@ public final class Edit implements FieldWriter {
         this.before = before;
     }
 
-    /** Says how errors name the document. */
+    /** Sets how errors name the document. */
     public Edit naming(Supplier<String> documentName) {
         name = documentName;
         return this;
@@ -52,21 +53,21 @@ public final class Edit implements FieldWriter {
         return dot;
     }
 
-    /** Whether nothing was written: then there is no event. */
+    /** Whether nothing was written, so that there is no event. */
     public boolean isEmpty() {
         return document.vv.equals(before);
     }
 
-    /** The change: merged into the document as it was before this edit, it makes the document as it is now. */
+    /** Returns the change. Merged into the document as it was before this edit, it yields the present document. */
     public Delta delta() {
         return document.extract(new Known.ByVector(before));
     }
 
-    // ---- what a statement decides before it writes fields
+    // ---- the beginning of a statement
 
     /**
-     * INSERT or upsert: from here on the document exists. Where readers see nothing, nothing of an older life may come
-     * back: cells of a hidden husk are removed first.
+     * Begins an INSERT or upsert, after which the document exists. If the document was invisible, its old fields must
+     * not reappear, so the cells of a hidden husk are removed first.
      */
     public void insert(boolean hideHusks) {
         if (!document.visible(hideHusks) && document.hasLiveCells() && !Ablation.HIDEINSERT.isOn()) {
@@ -76,9 +77,9 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * UPDATE: does not say that the document exists, so that a concurrent DELETE still wins over it.
+     * Begins an UPDATE. It does not write EXIST, so that a concurrent DELETE still wins over it.
      *
-     * @return false when there is no document to update, and nothing may be written
+     * @return false if there is no document to update; nothing may be written then
      */
     public boolean update(boolean hideHusks) {
         boolean visible = document.visible(hideHusks);
@@ -89,10 +90,10 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * DELETE.
+     * Deletes the document.
      *
-     * @param hint what the deleted values were, for routing
-     * @return false when there is no document to delete
+     * @param hint the last values, by which the tombstone is routed
+     * @return false if there is no document to delete
      */
     public boolean delete(boolean hideHusks, @Nullable Hint hint) {
         if (!document.visible(hideHusks)) {
@@ -104,10 +105,10 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * Writes a document as it was "at the beginning of time": under a dot that is a function of its content, so that
-     * all replicas that start with the same defaults have the same event, and any real write is later.
+     * Writes a document as it was "at the beginning of time". The dot is a function of the content, so all replicas
+     * that start with the same defaults have the same event, and any real write is later.
      *
-     * @return false when the id is known here, alive, hidden or deleted: then nothing is written
+     * @return false, and writes nothing, if the id is already known here, whether as live, hidden or deleted
      */
     public boolean initial(String collection, DocumentId id, InitialContent content) {
         boolean undelete = Ablation.INITUNDEL.isOn() && !document.visible(false);
@@ -124,7 +125,10 @@ public final class Edit implements FieldWriter {
         return true;
     }
 
-    /** A counter that starts at 0 joins the epoch in which everybody counts; another value is a RESTART. */
+    /**
+     * A counter that starts at 0 joins the epoch {@link Dot#ZERO}, which all replicas share. Any other value is a
+     * RESTART.
+     */
     private Cell initial(Cell cell, Dot start) {
         return cell instanceof Cell.Counter counter && (counter.base() != 0 || Ablation.INITZERO.isOn())
                 ? new Cell.Counter(start, counter.base(), 0)
@@ -133,7 +137,7 @@ public final class Edit implements FieldWriter {
 
     // ---- fields
 
-    /** Says that the document exists. */
+    /** Writes EXIST, which states that the document exists. */
     public void exist() {
         write(SlotKey.EXIST, Cell.EXISTS);
     }
@@ -162,9 +166,9 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * Adds to a counter. The event replaces this actor's own cell of the current epoch and what is left of older
-     * epochs; the others' shares of the current epoch stay. Where no counter is, it joins the epoch that everybody
-     * counts in who knows of no RESTART, so that the first increments of two peers add up.
+     * Adds to a counter. The event replaces this actor's cell of the current epoch, and all cells of older epochs.
+     * Other actors' shares of the current epoch stay. A new counter joins the epoch that all replicas without a RESTART
+     * share, so that the first increments of two peers add up.
      */
     public void increment(Path path, long amount) {
         SlotKey key = slotKey(path, FieldType.COUNTER);
@@ -222,7 +226,7 @@ public final class Edit implements FieldWriter {
     public boolean unset(Path path, @Nullable FieldType type) {
         checkDepth(path);
         Slots slots = document.slots;
-        // What stands at the path and below it stands together.
+        // The slots at the path and below it are adjacent.
         int first = slots.firstFrom(path);
         int end = first;
         while (end < slots.size() && slots.key(end).path().startsWith(path)) {
@@ -242,7 +246,7 @@ public final class Edit implements FieldWriter {
         return true;
     }
 
-    /** Whether a slot at the path or below it goes with a type variant of the path. */
+    /** Whether a slot at or below the path is removed with this type variant of the path. */
     private static boolean isRemoved(SlotKey key, Path path, @Nullable FieldType type) {
         return type == null || type == (key.path().depth() == path.depth() ? key.type() : FieldType.MAP);
     }
@@ -256,7 +260,7 @@ public final class Edit implements FieldWriter {
         }
     }
 
-    /** @param removed which of the slots from the first one on */
+    /** @param removed marks the slots to remove, counted from {@code first} */
     private void remove(int first, boolean[] removed, boolean withoutTombs) {
         Slots slots = document.slots;
         record(dot);
@@ -267,7 +271,7 @@ public final class Edit implements FieldWriter {
             }
             Dot epoch = Variants.newestEpoch(slot);
             if (epoch != null && !Ablation.NOMEM.isOn()) {
-                // Else an increment made from here on could not be told from one that a RESTART has discarded.
+                // Otherwise a later increment could not be distinguished from one that a RESTART has discarded.
                 document.remember(slots.key(first + i).path(), epoch);
             }
             if (!withoutTombs) {

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Computes, from the document as it stands, what a receiver lacks; nothing is kept per receiver. */
+/**
+ * Computes the delta that a receiver lacks, from the document's present state alone. No state is kept for each
+ * receiver.
+ */
 final class Extraction {
 
     private final Document document;

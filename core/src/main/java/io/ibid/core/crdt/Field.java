@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that stands under one key of a map: a variant per type, of which the one that was written last is shown.
+ * The contents of one key of a map: one variant for each type, of which the last written one is shown.
  *
- * @param shown the variant with the greatest dot, of equal ones the greater type rank
- * @param hidden the others, next greatest first; nearly always empty
+ * @param shown the variant with the greatest dot; the greater type rank breaks a tie
+ * @param hidden the other variants, in descending order; nearly always empty
  */
 public record Field(Node shown, List<Node> hidden) {
 
-    /** The variant of a type, shown or hidden, or null. */
+    /** Returns the variant of a type, shown or hidden, or null. */
     public @Nullable Node variant(FieldType type) {
         if (shown.type() == type) {
             return shown;

@@ -4,17 +4,17 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
 /**
- * Takes the typed fields of an inserted document one by one, in any order: an {@link Edit} writes them, an
+ * Receives the typed fields of an inserted document one by one, in any order: an {@link Edit} writes them, an
  * {@link InitialContent} collects them.
  *
- * <p>Every path has 1 to {@code FIELD_PATH_KEYS} keys; a deeper one is refused with {@code store/crdt}.
+ * <p>Every path has 1 to {@code FIELD_PATH_KEYS} keys; a deeper one is rejected with {@code store/crdt}.
  */
 public sealed interface FieldWriter permits Edit, InitialContent {
 
     /** Sets a register. */
     void set(Path path, Value value);
 
-    /** Says that there is a map, which may be empty. Not needed above fields. */
+    /** Creates a map, which may be empty. A map that gets fields does not need this call. */
     void map(Path path);
 
     /** Sets an attachment token. */
@@ -23,6 +23,6 @@ public sealed interface FieldWriter permits Edit, InitialContent {
     /** Sets a counter; increments that this write has not seen are lost. */
     void restart(Path path, long value);
 
-    /** Makes a PN counter show this number, by adding the difference to what is seen here. An Int or a finite Float. */
+    /** Makes a PN counter show this number, an Int or a finite Float, by adding its difference to the present sum. */
     void pnSet(Path path, Value number);
 }

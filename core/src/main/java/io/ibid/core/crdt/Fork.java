@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Such a cell moves to an actor of its own, and keeps its time. The actor is a hash of the cell's dot, so all
  * replicas choose the same. A fork that leaves no such cell is not found, such as one in which both histories have only
- * incremented a counter. One use.
+ * incremented a counter. Used once.
  */
 final class Fork {
     private final Document document;
@@ -74,7 +74,10 @@ final class Fork {
         return true;
     }
 
-    /** A sender that has seen a cell still has it, or has a later cell in its slot, or has a later removal. */
+    /**
+     * Whether the sender's vector covers a cell that the sender cannot have seen. A sender that has seen a cell still
+     * has it, or has a later cell in its slot, or has a later removal.
+     */
     private boolean isUnseen(Dot dot, @Nullable Slot sent) {
         if (!delta.vv().covers(dot)) {
             return false;

@@ -7,13 +7,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a deleted document's last values were, so that its tombstone still finds the way to those whose subscription
- * decides on them. At most {@link StoreThreshold#TOMBSTONE_HINT_BYTES}; a field that does not fit is left out, and
- * predicates on it stay undecided. Immutable.
+ * The last values of a deleted document, which route its tombstone to the peers whose subscriptions filter on them. A
+ * hint has at most {@link StoreThreshold#TOMBSTONE_HINT_BYTES}. A field that does not fit is left out, and predicates
+ * on it stay undecided. Immutable.
  */
 public record Hint(Value.Struct fields) {
 
-    /** As many of the scalar fields as fit, by name; null when none does. */
+    /** Returns a hint with as many of the scalar fields as fit, in the order of their names, or null if none fits. */
     public static @Nullable Hint of(Value.Struct candidates) {
         Value.Struct fields = Value.Struct.EMPTY;
         for (int i = 0; i < candidates.size(); i++) {
@@ -25,7 +25,7 @@ public record Hint(Value.Struct fields) {
         return fields.isEmpty() ? null : new Hint(fields);
     }
 
-    /** Both hints: of a field that both have, the value with the greater canonical bytes. */
+    /** Merges two hints. If both have a field, the value with the greater canonical bytes wins. */
     static @Nullable Hint join(@Nullable Hint a, @Nullable Hint b) {
         if (a == null || b == null || a.equals(b)) {
             return a == null ? b : a;

@@ -5,30 +5,30 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
- * A hybrid logical clock (Kulkarni et al. 2014): close to the wall clock, but never behind anything it has seen, so
- * that what happens after an event also has the greater time. A time is 48 bit of milliseconds since 1970 and 16 bit of
- * counter, compared as an unsigned number; the counter overflows into the milliseconds.
+ * A hybrid logical clock (Kulkarni et al. 2014). It stays close to the wall clock, but is never behind a time that it
+ * has seen, so an event that follows another has the greater time. A time has 48 bits of milliseconds since 1970 and 16
+ * bits of counter, and is compared as an unsigned number. The counter overflows into the milliseconds.
  *
- * <p><b>Lease.</b> After a restart the clock begins at the stored {@link #ceiling()}, above everything it has issued,
- * even if the wall clock went back or the last commits were lost. For that, a commit whose time reached the ceiling
- * stores the new one in the same batch: after {@link #tick}, compare {@link #ceiling()} with what is stored.
+ * <p><b>Lease.</b> After a restart the clock begins at the stored {@link #ceiling()}, above every time that it has
+ * issued, even if the wall clock went back or the last commits were lost. So a commit whose time has reached the
+ * ceiling must store the new ceiling in the same batch: after {@link #tick}, the caller compares {@link #ceiling()}
+ * with the stored value.
  *
- * <p><b>Future times.</b> Times up to {@link StoreThreshold#CLOCK_ADOPTED_AHEAD_MS} ahead of the wall clock are
- * adopted. Later ones are accepted with their document but not adopted: only writes to such a document go beyond them
- * ({@link #timeFor}), so one wrong clock infects the documents that it wrote and not the mesh. Beyond the hard bound
- * they are refused, or a field could be frozen for ever.
+ * <p><b>Future times.</b> Times up to {@link StoreThreshold#CLOCK_ADOPTED_AHEAD_MS} ahead of the wall clock, the
+ * <i>soft bound</i>, are adopted. Later times are accepted with their document but not adopted, and only writes to such
+ * a document exceed them ({@link #timeFor}). So one wrong clock affects the documents that it has written, and not the
+ * whole mesh. Times beyond the <i>hard bound</i> are rejected, or a field could be frozen for ever.
  *
  * <p><b>Correction.</b> When the wall clock is set back by more than {@link StoreThreshold#CLOCK_MISDATED_AHEAD_MS},
- * this clock and its lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all
- * that: an event is later than everything in its document's vector, and {@link Author} covers documents that were
- * discarded.
+ * this clock and its lease follow it, or one wrong date would misdate all later writes. Even then no dot is issued
+ * twice: an event is later than everything in its document's vector, and {@link Author} covers discarded documents.
  *
- * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the holder
- * of the write lock.
+ * <p>The caller passes the wall clock in, as milliseconds since 1970; it may stand still or run backwards. Confined to
+ * the holder of the write lock.
  */
 public final class HybridClock {
 
-    /** How far ahead of the wall clock a foreign time may be to be accepted at all, unless told otherwise: 366 days. */
+    /** The default for how far a remote time may be ahead of the wall clock and still be accepted: 366 days. */
     public static final long HARD_BOUND_MS = 366L * 24 * 3_600_000;
 
     /** 2020-01-01. A wall clock before it has lost its time, and corrects nothing. */
@@ -53,19 +53,19 @@ public final class HybridClock {
         this.last = max(at(wallMs), ceiling);
     }
 
-    /** The millisecond part of a time. */
+    /** Returns the millisecond part of a time. */
     public static long milliseconds(long hlc) {
         return hlc >>> COUNTER_BITS;
     }
 
-    /** The first time of a millisecond. */
+    /** Returns the first time of a millisecond. */
     public static long at(long milliseconds) {
         return Math.clamp(milliseconds, 0, MILLISECONDS_MAX) << COUNTER_BITS;
     }
 
     /**
-     * The time for a local transaction: greater than all that were issued or adopted since the wall clock was last
-     * corrected.
+     * Returns the time for a local transaction. It is greater than all times that were issued or adopted since the wall
+     * clock was last corrected.
      */
     public long tick(long wallMs) {
         if (isFarAhead(last, wallMs)) {
@@ -87,43 +87,44 @@ public final class HybridClock {
                 && StoreThreshold.CLOCK_MISDATED_AHEAD_MS.isExceededBy(milliseconds(hlc) - wallMs);
     }
 
-    /** What must be stored, in the same batch, before a time that was issued can become durable. */
+    /** Returns the lease, which must be stored before or together with any issued time. */
     public long ceiling() {
         return ceiling;
     }
 
-    /** The greatest time that was issued or adopted. */
+    /** Returns the greatest time that was issued or adopted. */
     public long last() {
         return last;
     }
 
     /**
-     * The time at which a transaction writes a document: its tick, or beyond all that the document has seen. That is
-     * more than the tick only for documents with times too far ahead to be adopted, or adopted shortly before a crash.
+     * Returns the time at which a transaction writes a document: its tick, or else the time just after the document's
+     * latest. The latter is needed only if the document's times were too far ahead to be adopted, or were adopted
+     * shortly before a crash.
      */
     public static long timeFor(VersionVector vv, long tick) {
         long seen = vv.maxHlc();
         return Long.compareUnsigned(tick, seen) > 0 ? tick : successor(seen);
     }
 
-    /** Whether a foreign document's times are acceptable; if not, it must be refused and counted. */
+    /** Whether a remote document's times are acceptable. If not, the caller must reject and count it. */
     public boolean isAcceptable(VersionVector vv, long wallMs) {
         return milliseconds(vv.maxHlc()) <= saturatedSum(wallMs, hardBoundMs);
     }
 
-    /** The wall time from which a foreign document's times are acceptable. */
+    /** Returns the wall time from which a remote document's times are acceptable. */
     public long acceptableFromMs(VersionVector vv) {
         return milliseconds(vv.maxHlc()) - hardBoundMs;
     }
 
-    /** Adopts the times of a foreign document, or of a HELLO, that are within the soft bound. */
+    /** Adopts the times of a remote document, or of a HELLO, that are within the soft bound. */
     public void observe(VersionVector vv, long wallMs) {
         for (int i = 0; i < vv.size(); i++) {
             observe(vv.hlc(i), wallMs);
         }
     }
 
-    /** Adopts one foreign time if it is within the soft bound, and tells whether it was. */
+    /** Adopts one remote time if it is within the soft bound, and returns whether it was. */
     public boolean observe(long hlc, long wallMs) {
         boolean within = !StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(milliseconds(hlc) - Math.max(0, wallMs));
         if (within) {
@@ -146,7 +147,7 @@ public final class HybridClock {
         return sum < 0 ? Long.MAX_VALUE : sum;
     }
 
-    /** The later of two times. */
+    /** Returns the later of two times. */
     public static long max(long a, long b) {
         return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }

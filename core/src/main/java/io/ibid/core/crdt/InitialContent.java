@@ -44,9 +44,9 @@ public final class InitialContent implements FieldWriter {
     }
 
     /**
-     * The content as bytes: equal exactly when the same fields have the same values <em>and types</em>. The types
-     * belong to it because one dot must mean the same cells everywhere, and peers may read one JSON document with
-     * different definitions.
+     * Returns the content as bytes, which are equal exactly if the same fields have the same values <em>and types</em>.
+     * The types count because one dot must mean the same cells on every replica, and peers may read one JSON document
+     * with different declarations.
      */
     public byte[] canonicalBytes() {
         ByteWriter out = new ByteWriter();

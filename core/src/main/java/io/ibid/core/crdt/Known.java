@@ -1,14 +1,14 @@
 package io.ibid.core.crdt;
 
-/** What the receiver of an {@link Document#extract extraction} has already. */
+/** The state that the receiver of an {@link Document#extract extraction} already has. */
 public sealed interface Known {
 
-    /** Nothing: the extraction is the whole document. */
+    /** The receiver has nothing, and gets the whole document. */
     Known NOTHING = new ByVector(VersionVector.EMPTY);
 
-    /** Every event in the vector. */
+    /** The receiver has every event in the vector. */
     record ByVector(VersionVector vector) implements Known {}
 
-    /** Everything that this store had at its own commit. */
+    /** The receiver has everything that this store had at this local commit. */
     record ByCommit(long commit) implements Known {}
 }

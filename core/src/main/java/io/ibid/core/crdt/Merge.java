@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The join of a document with a delta: in every slot that the delta speaks about, a cell stays if both sides have it or
- * if the side without it does not cover its dot. One scan both sorted lists of slots.
+ * Joins a document with a delta. In every slot that the delta covers, a cell stays if both sides have it, or if the
+ * side without it does not cover its dot. This takes one pass over both sorted lists of slots.
  */
 final class Merge {
 
@@ -94,7 +94,7 @@ final class Merge {
         return slot != null && Ablation.LWWDROP.isOn() ? lastWriterOnly(slot) : slot;
     }
 
-    /** The cells that the other side has not removed. */
+    /** Returns the cells that the other side has not removed. */
     private static @Nullable Slot uncovered(Slot slot, VersionVector other) {
         int covered = 0;
         for (int i = 0; i < slot.size(); i++) {
@@ -112,7 +112,10 @@ final class Merge {
         return rest.build();
     }
 
-    /** A dot names one cell. Should two turn up, every replica must keep the same one. */
+    /**
+     * Picks one of two cells with the same dot. They should be equal; if they differ, every replica must keep the same
+     * one.
+     */
     private Cell sameDot(Cell mine, Cell his) {
         if (mine.equals(his)) {
             return mine;
@@ -121,7 +124,7 @@ final class Merge {
         return Arrays.compareUnsigned(CellCodec.canonicalBytes(mine), CellCodec.canonicalBytes(his)) >= 0 ? mine : his;
     }
 
-    /** Ablation: what a last-writer-wins register would do. */
+    /** Keeps only the winner, as a last-writer-wins register would. Only an ablation uses this. */
     private static Slot lastWriterOnly(Slot slot) {
         for (int i = 0; i < slot.size(); i++) {
             if (slot.cell(i) instanceof Cell.Counter) {
@@ -145,7 +148,7 @@ final class Merge {
         if (document.hint == null && delta.hint() == null) {
             return;
         }
-        // Who has seen all that we had also decided what to say about it.
+        // A sender that has seen all of this document's events has the authoritative hint.
         Hint joined = knewMore ? Hint.join(document.hint, delta.hint()) : delta.hint();
         document.hint = document.isTombstone() ? joined : null;
     }

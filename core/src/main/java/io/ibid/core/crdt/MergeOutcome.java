@@ -1,11 +1,12 @@
 package io.ibid.core.crdt;
 
 /**
- * What a {@link Document#merge merge} found.
+ * The result of a {@link Document#merge merge}.
  *
- * @param changed false: the delta brought nothing new and the document is as it was
- * @param receiverKnewMore the document had events that the delta's sender lacks (a reason for a repair)
- * @param equivocations dots under which the two sides held different cells; only malice or a bug makes them
- * @param isForked the document had cells that the sender claims to have seen, and cannot have ({@link Fork})
+ * @param changed false if the delta had nothing new, and the document is unchanged
+ * @param receiverKnewMore whether the document had events that the delta's sender lacks, which calls for a repair
+ * @param equivocations the number of dots under which the two sides had different cells; only malice or a bug causes
+ *     them
+ * @param isForked whether the document had cells that the sender claims to have seen, but cannot have ({@link Fork})
  */
 public record MergeOutcome(boolean changed, boolean receiverKnewMore, int equivocations, boolean isForked) {}

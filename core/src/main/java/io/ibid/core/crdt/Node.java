@@ -11,10 +11,12 @@ public sealed interface Node {
 
     FieldType type();
 
-    /** The greatest dot that makes up the value; of a MAP, of anything in it. */
+    /**
+     * Returns the greatest dot that contributes to the value. For a MAP, that is the greatest dot of anything in it.
+     */
     Dot dot();
 
-    /** As a plain value: counters are numbers, maps structs of what is shown in them. */
+    /** Returns the plain value. A counter becomes a number, and a map becomes a struct of its shown fields. */
     Value value();
 
     /** Anything but a MAP. */

@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The arithmetic of PN counters, the same on every replica: integers add up exactly (a sum beyond 64 bits becomes a
- * float); as soon as one share is a float, all are added as floats in the order of their actors, because float addition
- * is not associative. Floats stop at the greatest finite one instead of becoming infinite.
+ * The arithmetic of PN counters, which gives the same result on every replica. Integers add up exactly, and a sum
+ * beyond 64 bits becomes a float. If any share is a float, all are added as floats in the order of their actors,
+ * because float addition is not associative. Floats saturate instead of becoming infinite.
  */
 final class PnSum {
 
     private PnSum() {}
 
-    /** The sum of all live PN cells of the slot. */
+    /** Returns the sum of all live PN cells of the slot. */
     static Value of(Slot slot) {
         List<Integer> cells = new ArrayList<>(slot.size());
         boolean exact = true;

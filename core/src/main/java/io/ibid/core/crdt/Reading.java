@@ -5,10 +5,10 @@ import io.ibid.core.value.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a document's state means to its readers: a pure function of the state, so replicas with equal vectors show the
- * same.
+ * A document as readers see it. It is a pure function of the state, so replicas with equal vectors show the same
+ * values.
  *
- * @param exists an author's INSERT is not deleted
+ * @param exists whether the document has an INSERT that no DELETE has removed
  * @param root the fields, with all type variants
  */
 public record Reading(boolean exists, Node.Branch root) {
@@ -18,7 +18,7 @@ public record Reading(boolean exists, Node.Branch root) {
         return exists || (!hideHusks && root.size() > 0);
     }
 
-    /** The field at the path by way of the maps on it, shown or hidden; null when there is none. */
+    /** Returns the field at the path, following both shown and hidden maps, or null if there is none. */
     public @Nullable Field field(Path path) {
         Node.Branch branch = root;
         Field field = null;

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * Moves the events that a wrong clock has dated in the future back to the present. They keep their actors and their
  * order, so the document reads and merges as if the clock had been right. That holds only while no other replica has
- * any of these events. One use.
+ * any of these events. Used once.
  */
 public final class Redating {
     private final long presentHlc;
@@ -25,7 +25,7 @@ public final class Redating {
     /**
      * Plans to move all times beyond {@code presentHlc} to directly after it.
      *
-     * @param versions of one document; an event that several of them have gets the same time in all
+     * @param versions versions of one document; an event that several of them have gets the same time in all
      */
     public static Redating of(List<Document> versions, long presentHlc) {
         Redating redating = new Redating(presentHlc);
@@ -37,7 +37,7 @@ public final class Redating {
         return redating;
     }
 
-    /** One of the versions, with the new times. The moved events are uncommitted. */
+    /** Returns one of the versions with the new times. The moved events are uncommitted. */
     public Document apply(Document document) {
         Slots slots = new Slots(document.slots.size());
         for (int i = 0; i < document.slots.size(); i++) {

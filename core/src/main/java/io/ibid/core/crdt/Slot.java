@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells of one path and type, by ascending dot: one as a rule, several after concurrent writes ("siblings") until a
- * later write that has seen them replaces them. Never empty. Immutable.
+ * The cells of one path and type, by ascending dot. There is usually one. Concurrent writes leave several
+ * <i>siblings</i>, until a later write that has seen them replaces them. Never empty. Immutable.
  */
 public final class Slot {
 
@@ -27,7 +27,7 @@ public final class Slot {
     }
 
     /**
-     * Takes over the two parallel arrays.
+     * Takes ownership of the two parallel arrays.
      *
      * @throws IllegalArgumentException unless there is a cell and the dots ascend strictly
      */
@@ -43,7 +43,7 @@ public final class Slot {
         return new Slot(dots, cells);
     }
 
-    /** Number of cells. */
+    /** Returns the number of cells. */
     public int size() {
         return dots.length;
     }
@@ -56,15 +56,14 @@ public final class Slot {
         return cells[index];
     }
 
-    /** The cell of this dot, or null. */
+    /** Returns the cell of this dot, or null. */
     public @Nullable Cell cell(Dot dot) {
         int index = Arrays.binarySearch(dots, dot);
         return index < 0 ? null : cells[index];
     }
 
     /**
-     * The position of the live cell with the greatest dot, which is what a reader is shown; -1 when only removals are
-     * left.
+     * Returns the position of the live cell with the greatest dot, which readers see, or -1 if only removals are left.
      */
     public int winner() {
         for (int i = dots.length - 1; i >= 0; i--) {
@@ -118,7 +117,7 @@ public final class Slot {
             return size;
         }
 
-        /** The slot, or null when there is no cell. */
+        /** Returns the slot, or null when there is no cell. */
         @Nullable
         Slot build() {
             return size == 0 ? null : ofSorted(Arrays.copyOf(dots, size), Arrays.copyOf(cells, size));

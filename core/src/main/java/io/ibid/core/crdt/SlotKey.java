@@ -5,15 +5,15 @@ import io.ibid.core.value.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where cells live: a path together with a type, so that a register and a map under one name do not touch each other.
- * The root has one slot of its own, {@link #EXIST}; every other slot has a path of at least one key. Ordered by path,
- * then type rank, so that what stands below a path follows it at once.
+ * The key of a slot: a path together with a type, so that a register and a map of the same name are independent. The
+ * root has one slot, {@link #EXIST}; every other slot has a path of at least one key. Keys are ordered by path and then
+ * by type rank, so the slots below a path directly follow it.
  *
  * @param type null only for {@link #EXIST}
  */
 public record SlotKey(Path path, @Nullable FieldType type) implements Comparable<SlotKey> {
 
-    /** Live while an author's INSERT of the document is not deleted. */
+    /** The slot that is live while the document has an INSERT that no DELETE has removed. */
     public static final SlotKey EXIST = new SlotKey(Path.ROOT, null);
 
     public SlotKey {
@@ -22,7 +22,7 @@ public record SlotKey(Path path, @Nullable FieldType type) implements Comparable
         }
     }
 
-    /** 0 for EXIST, else {@link FieldType#rank()}; also the slot's number in encodings. */
+    /** Returns 0 for EXIST, and otherwise {@link FieldType#rank()}. Encodings use this number too. */
     public int rank() {
         return type == null ? 0 : type.rank();
     }
@@ -33,7 +33,7 @@ public record SlotKey(Path path, @Nullable FieldType type) implements Comparable
         return order != 0 ? order : Integer.compare(rank(), other.rank());
     }
 
-    // Written out, as in Dot: what the JVM makes for a record is slow until its second compiler has seen it.
+    // Written by hand, because the generated methods of a record are slow until C2 has compiled them.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof SlotKey that && type == that.type && path.equals(that.path));

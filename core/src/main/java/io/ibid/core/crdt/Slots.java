@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of a document or a delta, sorted by key: two parallel arrays, because most documents have a few dozen of
- * them, are built in order and scanned as a whole. Mutable while being built; what a {@link Delta} holds is never
- * changed again.
+ * The slots of a document or a delta, sorted by key. They are kept in two parallel arrays, because most documents have
+ * a few dozen slots, which are built in order and scanned as a whole. Mutable while being built; the slots of a
+ * {@link Delta} never change again.
  */
 public final class Slots {
 
@@ -33,7 +33,7 @@ public final class Slots {
         return size;
     }
 
-    /** Number of cells in all slots. */
+    /** Returns the number of cells in all slots. */
     long cells() {
         long cells = 0;
         for (int i = 0; i < size; i++) {
@@ -59,16 +59,16 @@ public final class Slots {
         return index < 0 ? null : slots[index];
     }
 
-    /** The key's position, or {@code -(insertion point) - 1}. */
+    /** Returns the key's position, or {@code -(insertion point) - 1}. */
     public int indexOf(SlotKey key) {
-        // What is built or decoded comes in order, so look behind the end first.
+        // Keys mostly arrive in order, so check the end first.
         if (size == 0 || keys[size - 1].compareTo(key) < 0) {
             return -size - 1;
         }
         return Arrays.binarySearch(keys, 0, size, key);
     }
 
-    /** The position of the first slot whose path is this one or comes after it; the size when there is none. */
+    /** Returns the position of the first slot whose path is this one or comes after it; the size when there is none. */
     int firstFrom(Path path) {
         int low = 0;
         int high = size;
@@ -103,7 +103,7 @@ public final class Slots {
     }
 
     /**
-     * Adds a slot behind all others.
+     * Adds a slot after all others.
      *
      * @throws IllegalArgumentException unless its key is greater than all others
      */
@@ -128,7 +128,7 @@ public final class Slots {
         slots[index] = slot;
     }
 
-    /** Keeps the slots for which the array says true, in one pass. */
+    /** Keeps only the marked slots, in one pass. */
     void retain(boolean[] kept) {
         int n = 0;
         for (int i = 0; i < size; i++) {
@@ -151,7 +151,7 @@ public final class Slots {
         size = newSize;
     }
 
-    /** The same slots without the cells that are removals. */
+    /** Returns the same slots without the cells that are removals. */
     public Slots live() {
         Slots live = new Slots(size);
         for (int i = 0; i < size; i++) {

@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading rules. Per slot: the live cell with the greatest dot, for counters the sum of what counts. Per key: of
- * the variants of several types the one with the greatest dot, a map counting as late as the last thing in it.
+ * The rules that turn a document's cells into visible values. A slot shows its live cell with the greatest dot, or for
+ * a counter the sum of the current epoch. A key with variants of several types shows the one with the greatest dot,
+ * where a map has the greatest dot of anything in it.
  */
 final class Variants {
 
@@ -38,7 +39,7 @@ final class Variants {
     }
 
     /**
-     * The map of what stands in the slots [from, to), whose paths agree in their first {@code depth} keys; null when
+     * Returns the map of the slots [from, to), whose paths agree in their first {@code depth} keys, or null if it is
      * absent.
      */
     private Node.@Nullable Branch branch(int from, int to, int depth, @Nullable Dot marker) {
@@ -102,7 +103,10 @@ final class Variants {
         return variant(slots.slot(index), document.epoch(slots.key(index).path()));
     }
 
-    /** What one slot shows by itself; a map marker is a map without fields. Null when absent. */
+    /**
+     * Returns the value that one slot shows by itself, or null if it is absent. A map marker shows a map without
+     * fields.
+     */
     private static @Nullable Node variant(Slot slot, Dot rememberedEpoch) {
         int winner = slot.winner();
         if (winner < 0) {
@@ -126,9 +130,7 @@ final class Variants {
         return winner >= 0 && (!(slot.cell(winner) instanceof Cell.Counter) || counter(slot, rememberedEpoch) != null);
     }
 
-    /**
-     * The sum of what was counted since the latest RESTART that is known, whether its own cell is still here or not.
-     */
+    /** Returns the sum of the increments since the latest known RESTART, even if that RESTART's own cell is gone. */
     private static @Nullable Node counter(Slot slot, Dot rememberedEpoch) {
         Dot epoch = currentEpoch(slot, rememberedEpoch);
         Dot last = null;
@@ -142,13 +144,13 @@ final class Variants {
         return last == null ? null : new Node.Leaf(FieldType.COUNTER, Value.of(sum), last);
     }
 
-    /** The greatest RESTART that is known: by the slot's cells, or because a removal has seen it. */
+    /** Returns the greatest known RESTART, either from the slot's cells or from a removal that has seen it. */
     static Dot currentEpoch(@Nullable Slot slot, Dot rememberedEpoch) {
         Dot epoch = newestEpoch(slot);
         return epoch == null ? rememberedEpoch : Dot.max(epoch, rememberedEpoch);
     }
 
-    /** The greatest epoch of the slot's counter cells; null when there are none. */
+    /** Returns the greatest epoch of the slot's counter cells; null when there are none. */
     static @Nullable Dot newestEpoch(@Nullable Slot slot) {
         Dot epoch = null;
         for (int i = 0; slot != null && i < slot.size(); i++) {
@@ -159,10 +161,7 @@ final class Variants {
         return epoch;
     }
 
-    /**
-     * Everything that concurrent writes have left at the path, what is shown first: one element per live cell of a
-     * register or an attachment, one for each other type.
-     */
+    /** See {@link Document#siblings}. */
     static List<Sibling> siblings(Document document, Path path) {
         Field field = document.reading().field(path);
         if (field == null) {

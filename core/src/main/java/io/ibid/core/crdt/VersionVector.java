@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of events that a document state includes: per actor the time of its latest one, meaning "all events of this
- * actor up to then". Sorted by actor; an actor without events has no entry. Immutable, so it is shared freely.
+ * The set of events that a document state includes. For each actor it holds the time of the latest event, which stands
+ * for all events of that actor up to then. Sorted by actor; an actor without events has no entry. Immutable.
  */
 public final class VersionVector {
 
@@ -22,7 +22,7 @@ public final class VersionVector {
         this.hlcs = hlcs;
     }
 
-    /** The events of one actor up to a time. */
+    /** Returns the events of one actor up to a time. */
     public static VersionVector of(Actor actor, long hlc) {
         if (hlc == 0) {
             throw new IllegalArgumentException("no event has the time 0");
@@ -31,7 +31,7 @@ public final class VersionVector {
     }
 
     /**
-     * Takes over the two parallel arrays.
+     * Takes ownership of the two parallel arrays.
      *
      * @throws IllegalArgumentException unless the actors ascend strictly and no time is 0
      */
@@ -63,12 +63,12 @@ public final class VersionVector {
         return hlcs[index];
     }
 
-    /** The entry's position, or a negative number. */
+    /** Returns the entry's position, or a negative number. */
     public int indexOf(Actor actor) {
         return Arrays.binarySearch(actors, actor);
     }
 
-    /** The time of the actor's latest event, 0 when there is none. */
+    /** Returns the time of the actor's latest event, 0 when there is none. */
     public long get(Actor actor) {
         if (actors.length == 1) {
             return actors[0].equals(actor) ? hlcs[0] : 0;
@@ -95,7 +95,7 @@ public final class VersionVector {
         return true;
     }
 
-    /** The union of both sets of events; one of the two instances where that is enough. */
+    /** Returns the union of both sets of events. If one vector includes the other, that instance is returned. */
     public VersionVector join(VersionVector other) {
         if (other.isAtMost(this)) {
             return this;
@@ -116,7 +116,7 @@ public final class VersionVector {
         return new VersionVector(Arrays.copyOf(joinedActors, n), Arrays.copyOf(joinedHlcs, n));
     }
 
-    /** This vector and the event, and with it all earlier ones of its actor. */
+    /** Returns this vector with the event added, and so with all earlier events of its actor. */
     public VersionVector with(Dot dot) {
         int index = indexOf(dot.actor());
         if (index >= 0) {
@@ -130,7 +130,7 @@ public final class VersionVector {
         return join(of(dot.actor(), dot.hlc()));
     }
 
-    /** The greatest time of all entries (unsigned), 0 when empty. */
+    /** Returns the greatest time of all entries (unsigned), 0 when empty. */
     public long maxHlc() {
         long max = 0;
         for (long hlc : hlcs) {
@@ -139,7 +139,7 @@ public final class VersionVector {
         return max;
     }
 
-    /** Number of entries, then per entry the actor's 16 bytes and the time as a varint. */
+    /** Writes the number of entries, and for each entry the actor's 16 bytes and the time as a varint. */
     public void write(ByteWriter out) {
         out.varint(size());
         for (int i = 0; i < size(); i++) {
@@ -152,7 +152,7 @@ public final class VersionVector {
     /**
      * Reads what {@link #write} wrote.
      *
-     * @throws MalformedException when it is something else
+     * @throws MalformedException if the bytes are invalid
      */
     public static VersionVector read(ByteReader in) {
         int size = in.count(Actor.LENGTH + 1);
@@ -165,7 +165,7 @@ public final class VersionVector {
         return ofReceived(actors, hlcs);
     }
 
-    /** As {@link #ofSorted}, of input from outside. */
+    /** As {@link #ofSorted}, for untrusted input. */
     static VersionVector ofReceived(Actor[] actors, long[] hlcs) {
         try {
             return ofSorted(actors, hlcs);
@@ -187,7 +187,7 @@ public final class VersionVector {
         return Arrays.hashCode(actors) * 31 + Arrays.hashCode(hlcs);
     }
 
-    /** {@code {actor:hlc, …}} in hexadecimal. */
+    /** Returns {@code {actor:hlc, …}} in hexadecimal. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("{");

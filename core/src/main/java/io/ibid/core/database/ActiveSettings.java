@@ -53,7 +53,7 @@ final class ActiveSettings {
                 values.get(Catalogue.PRESENCE_USE_MULTIHOP));
     }
 
-    /** Any thread. */
+    /** Returns the settings for the present parameters. Thread-safe. */
     StatementSettings current() {
         StatementSettings settings = cached;
         ParameterValues values = parameters.current();
@@ -64,7 +64,7 @@ final class ActiveSettings {
         return settings;
     }
 
-    /** Loop. */
+    /** Passes the present parameters to the parts that keep a copy. Loop only. */
     void apply() {
         ParameterValues values = parameters.current();
         sync.restrictTo(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));

@@ -26,7 +26,10 @@ final class CommitPipeline {
 
     /** Makes durable changes visible. */
     interface Publisher {
-        /** A commit enters the pipeline. It is not durable yet, so only {@link PrematurePublisher} acts on it. */
+        /**
+         * Called when a commit enters the pipeline. It is not durable yet, so only {@link PrematurePublisher} acts on
+         * it.
+         */
         default void written(Commit commit) {}
 
         void publish(Commit commit);
@@ -154,8 +157,8 @@ final class CommitPipeline {
     }
 
     /**
-     * A salvage has opened the storage again, which ends any failure. Unconfirmed entries are in the state that it has
-     * published, or lost.
+     * Ends any failure, after a salvage has reopened the storage. Each unconfirmed entry is either in the state that
+     * the salvage has published, or lost.
      */
     void restart() {
         if (phase instanceof Phase.Fsyncing) {

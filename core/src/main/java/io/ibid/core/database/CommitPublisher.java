@@ -46,7 +46,7 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
         store.show(state);
     }
 
-    /** Any thread. The snapshot from which remote peers are served; the caller closes it. */
+    /** Returns the snapshot from which remote peers are served. The caller closes it. Thread-safe. */
     Published snapshotForSessions() {
         return store.published();
     }

@@ -20,7 +20,7 @@ import java.util.Objects;
 /**
  * The undelivered contents of attachments, as the status and the waits see them. A server's synced commit stops before
  * the commit that added such a token. It does not stop for a server of an earlier release, which may never report that
- * it has a content. Any thread.
+ * it has a content. Thread-safe.
  */
 final class ContentWork implements UndeliveredSource {
     private final SyncEngine sync;

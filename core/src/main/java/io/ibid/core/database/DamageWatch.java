@@ -40,7 +40,7 @@ public final class DamageWatch {
         this.env = env;
     }
 
-    /** Before the loop runs. */
+    /** Starts watching. Called before the loop runs. */
     void start() {
         env.durable().watchDamage(found -> {
             if (damage.compareAndSet(null, found)) {
@@ -49,23 +49,23 @@ public final class DamageWatch {
         });
     }
 
-    /** Any thread. */
+    /** Enables salvaging. Thread-safe. */
     void salvageWith(SalvagingStorage salvaging) {
         storage = salvaging;
         env.timers().after(0, this::schedule);
     }
 
-    /** Any thread. The first damage that was met since the database was opened or salvaged; null for none. */
+    /** Returns the first damage found since the database was opened or salvaged, or null. Thread-safe. */
     public @Nullable IbidException damage() {
         return damage.get();
     }
 
-    /** Any thread. Whether this database salvages itself. */
+    /** Whether this database salvages itself. Thread-safe. */
     public boolean salvages() {
         return storage != null;
     }
 
-    /** Any thread. Why the last salvage has failed; null if it has not. */
+    /** Returns why the last salvage has failed, or null if it has not. Thread-safe. */
     public @Nullable IbidException lastFailure() {
         return lastFailure;
     }
@@ -111,7 +111,7 @@ public final class DamageWatch {
         lastFailure = null;
         try {
             try {
-                // No cache of commits knows the next one.
+                // The salvaged store continues at the next commit number, which no cache has seen yet.
                 salvaging.salvage(database.store().head().commitId() + 1);
                 damage.set(null);
             } finally {

@@ -190,14 +190,14 @@ public final class Database {
     }
 
     /**
-     * Any thread. Lets a device salvage itself while it runs. The durable storage of its environment is this one, or a
-     * cache of it.
+     * Lets a device salvage itself while it runs. The environment's durable storage must be this one, or a cache of it.
+     * Thread-safe.
      */
     public void salvageWith(SalvagingStorage storage) {
         damageWatch.salvageWith(storage);
     }
 
-    /** A salvage has changed documents without a commit. */
+    /** Called after a salvage, which has changed documents without a commit. */
     void onSalvaged() {
         logins.reapply();
         sync.resumeAfterSalvage();
@@ -208,7 +208,10 @@ public final class Database {
         return damageWatch;
     }
 
-    /** Any thread. An app that lets EVICT discard undelivered changes wants no delivered ones kept either. */
+    /**
+     * Returns the policy for delivered evictions. An app that lets EVICT discard undelivered changes wants no delivered
+     * ones kept either. Thread-safe.
+     */
     private KeepingPolicy keeping() {
         ParameterValues values = parameters.current();
         return values.get(Catalogue.EVICT_UNSYNCED_DOCUMENTS_MAX) == 0
@@ -244,49 +247,49 @@ public final class Database {
         return databaseId;
     }
 
-    /** Any thread. The memory budget. */
+    /** Returns the memory budget. Thread-safe. */
     public MemoryAccounts memory() {
         return memory;
     }
 
-    /** Any thread. The system parameters. */
+    /** Returns the system parameters. Thread-safe. */
     public Parameters parameters() {
         return parameters;
     }
 
-    /** Loop. Applies the parameters that ALTER SYSTEM has changed. */
+    /** Applies the parameters that ALTER SYSTEM has changed. Loop only. */
     public void parametersChanged() {
         settings.apply();
         attachments.graceChanged();
         trimming.onSettingsChanged();
     }
 
-    /** Any thread. The settings for a statement that begins now. */
+    /** Returns the settings for a statement that begins now. Thread-safe. */
     public StatementSettings settings() {
         return settings.current();
     }
 
-    /** The store, for reading. All writes go through {@link #writer}. */
+    /** Returns the store, for reading. All writes go through {@link #writer}. */
     public Store store() {
         return store;
     }
 
-    /** Any thread. The newest durable snapshot; the caller closes it. */
+    /** Returns the newest durable snapshot, which the caller closes. Thread-safe. */
     public Published published() {
         return store.published();
     }
 
-    /** The write lock and group commit. */
+    /** Returns the write lock and group commit. */
     public WritePath writer() {
         return writer;
     }
 
-    /** Reads on any thread, updates on the loop. What this node keeps besides documents. */
+    /** Returns this node's data other than documents. Any thread may read it, and the loop updates it. */
     public LocalState localState() {
         return localState;
     }
 
-    /** Reads on any thread, additions on the loop. What was lost. */
+    /** Returns the list of lost data. Any thread may read it, and the loop adds to it. */
     public Losses losses() {
         return losses;
     }
@@ -299,32 +302,32 @@ public final class Database {
         publisher.listen(listener);
     }
 
-    /** Loop. Reports transactions that stay open for long. */
+    /** Returns the watchdog for long transactions. Loop only. */
     public TransactionWatch transactionWatch() {
         return writer.watch();
     }
 
-    /** Any thread. Prepared statements. */
+    /** Returns the cache of prepared statements. Thread-safe. */
     public StatementCache statements() {
         return statements;
     }
 
-    /** Any thread. Running statements and their history. */
+    /** Returns the running statements and their history. Thread-safe. */
     public Requests requests() {
         return requests;
     }
 
-    /** Loop, except for {@link LiveQueries#stop}. The observers. */
+    /** Returns the observers. Loop only, except for {@link LiveQueries#stop}. */
     public LiveQueries liveQueries() {
         return liveQueries;
     }
 
-    /** Loop. Creates, builds and drops indexes. */
+    /** Returns the part that creates, builds and drops indexes. Loop only. */
     public Indexing indexing() {
         return indexing;
     }
 
-    /** Loop. Sessions, subscriptions and addresses. The caller starts it. */
+    /** Returns the sessions, subscriptions and addresses. The caller starts them. Loop only. */
     public SyncEngine sync() {
         return sync;
     }
@@ -356,37 +359,40 @@ public final class Database {
         chooser.setSyncGroup(group);
     }
 
-    /** Loop, except for listing and finding. The revoked logins. */
+    /** Returns the revoked logins. Loop only, except for listing and finding. */
     public Revocations revocations() {
         return revocations;
     }
 
-    /** Loop. The contents of attachments. */
+    /** Returns the blobs of attachments. Loop only. */
     public Attachments attachments() {
         return attachments;
     }
 
-    /** Loop, except for {@link Presence#graph}. The peers of the mesh. */
+    /** Returns the peers of the mesh. Loop only, except for {@link Presence#graph}. */
     public Presence presence() {
         return presence;
     }
 
-    /** Loop, except for {@link ConnectionChooser#statuses}. Chooses the discovered peers to connect to. */
+    /**
+     * Returns the part that chooses the discovered peers to connect to. Loop only, except for
+     * {@link ConnectionChooser#statuses}.
+     */
     public ConnectionChooser chooser() {
         return chooser;
     }
 
-    /** Loop, except for the list of connected peers. Queries from a server to its devices. */
+    /** Returns the queries from a server to its devices. Loop only, except for the list of connected peers. */
     public RemoteQueries remoteQueries() {
         return remoteQueries;
     }
 
-    /** Loop. Remote queries through relays, and between devices. */
+    /** Returns the remote queries through relays, and between devices. Loop only. */
     public RoutedQueries routedQueries() {
         return routedQueries;
     }
 
-    /** Loop. The document in which this device describes itself to servers. */
+    /** Returns the writer of the document in which this device describes itself to servers. Loop only. */
     public SmallPeerInfo smallPeerInfo() {
         return smallPeerInfo;
     }

@@ -9,23 +9,23 @@ import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
- * How a database is opened.
+ * The configuration with which a database is opened.
  *
  * @param parameters the system parameters, which ALTER SYSTEM changes while the database is open
- * @param sync role and limits of sync
+ * @param sync the role and the limits of sync
  */
 public record DatabaseConfig(StoreIdentity identity, Parameters parameters, SyncConfig sync) {
     private static final long HOUR_MS = 3_600_000;
 
-    /** How many hours the settings say that tombstones are kept; 0 for ever. */
+    /** Returns for how many hours tombstones are kept according to the settings; 0 means for ever. */
     static long tombstoneHours(ParameterValues values) {
         return values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0;
     }
 
     /**
-     * What the store may purge: expired tombstones and, on a device, the old part of the commit chain.
+     * Returns the rule for purging expired tombstones and, on a device, the old part of the commit chain.
      *
-     * @param tombstoneHours how long they are kept, 0 for ever
+     * @param tombstoneHours how long tombstones are kept; 0 means for ever
      */
     Reaper.Rule purgeRule(long tombstoneHours) {
         return new Reaper.Rule(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * full database can be emptied.
  *
  * <p>The usage is the last {@linkplain #measure measurement} plus an estimate for each write since. Deleted and
- * overwritten data counts until a compaction removes it, and {@link #needsCompaction} says when to force one.
+ * overwritten data counts until a compaction removes it, and {@link #needsCompaction} signals when to force one.
  * Thread-safe.
  */
 public final class DiskQuota {
@@ -30,7 +30,8 @@ public final class DiskQuota {
     private final AtomicLong rejections = new AtomicLong();
     private volatile long limitBytes = UNLIMITED;
 
-    // Since the last forced compaction. An earlier process may have left dead data.
+    // Whether data may have been deleted or overwritten since the last forced compaction. An earlier process may have
+    // left such data.
     private volatile boolean mayHaveDeadData = true;
     private volatile boolean hasRejected;
     private volatile long lowestBytes;
@@ -51,15 +52,18 @@ public final class DiskQuota {
         return rejections.get();
     }
 
-    /** Replaces the estimates by a measurement, and keeps those of the writes during it. One caller at a time. */
+    /**
+     * Replaces the estimates with a measurement, but keeps the estimates of writes that happen during it. One caller at
+     * a time.
+     */
     public void measure(LongSupplier measuredBytes) {
         long before = usedBytes.get();
         lowestBytes = Math.min(lowestBytes, usedBytes.addAndGet(measuredBytes.getAsLong() - before));
     }
 
     /**
-     * Whether dead data may be what rejects writes, or has taken half of the space that was left. Returns true once for
-     * each compaction.
+     * Whether dead data may be the cause of rejected writes, or has taken half of the space that was left. Returns true
+     * once for each compaction.
      */
     public boolean needsCompaction() {
         long used = usedBytes.get();
@@ -83,12 +87,12 @@ public final class DiskQuota {
         }
     }
 
-    /** Takes back a reservation for what was not written. */
+    /** Cancels a reservation for bytes that were not written. */
     public void release(long bytes) {
         usedBytes.updateAndGet(used -> Math.max(0, used - bytes));
     }
 
-    /** Lock holder. Reserves what a transaction or a unit adds. */
+    /** Reserves the bytes that a transaction or a unit adds. Requires the write lock. */
     void admit(Change change, Head head) {
         if (limitBytes == UNLIMITED) {
             return;
@@ -128,8 +132,8 @@ public final class DiskQuota {
     }
 
     /**
-     * What a unit adds, less what it deletes. A unit is atomic, so its deletions can arrive only by making space for
-     * its other changes.
+     * Returns the bytes that a unit adds, less those that it deletes. A unit is atomic, so its deletions can arrive
+     * only by making space for its other changes.
      */
     private static long growth(Change.Unit unit, Head head) {
         long bytes = 0;
@@ -165,7 +169,10 @@ public final class DiskQuota {
         }
     }
 
-    /** Each device has one report of itself, which must not hold up its deletions. */
+    /**
+     * Returns a document's growth. A device's one report about itself counts as 0, because it must not hold up that
+     * device's deletions.
+     */
     private static long growth(DocumentKey key, Stream<IncomingUnit.Staged> changes, Head head) {
         if (key.collection().equals(DocumentKey.SMALL_PEER_INFO)) {
             return 0;

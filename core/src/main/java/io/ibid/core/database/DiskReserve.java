@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the end of the disk for removals. An eviction takes space before it frees any, so a database that had filled
- * its disk could not be emptied. Once the reserve is reached, the database is read-only but for removals. Thread-safe;
- * {@link #admit} is for the lock holder.
+ * its disk could not be emptied. Once the reserve is reached, the database is read-only except for removals.
+ * Thread-safe; {@link #admit} requires the write lock.
  */
 public final class DiskReserve {
-    /** The reserve is half of the store's size, up to this. */
+    /** The reserve is half of the store's size, but at most this. */
     private static final long BYTES_MAX = 32 << 20;
 
-    /** Writes resume with this much beyond the reserve. */
+    /** Writes resume once this much is free in addition to the reserve. */
     private static final long RESUME_BYTES = 128 << 10;
 
     /** With this much free space, writes are not checked for {@link #UNCHECKED_MS}. */
@@ -40,7 +40,7 @@ public final class DiskReserve {
     public interface Disk {
         boolean fits(long bytes);
 
-        /** As {@link #fits}, without making room. A transaction may be open. */
+        /** As {@link #fits}, without freeing any space. A transaction may be open. */
         default boolean hasSpare(long bytes) {
             return fits(bytes);
         }
@@ -74,7 +74,7 @@ public final class DiskReserve {
         this.clock = clock;
     }
 
-    /** Without this call there is no reserve. */
+    /** Enables the reserve, given the disk's free space and the store's size. Without this call there is no reserve. */
     public void watch(LongSupplier freeBytes, LongSupplier storeBytes) {
         watch(freeBytes, storeBytes, () -> {});
     }
@@ -84,14 +84,14 @@ public final class DiskReserve {
         disk = new MeasuredDisk(freeBytes, storeBytes, release);
     }
 
-    /** Before a write that may be a removal. */
+    /** Frees the preallocated space if the reserve is reached. Called before a write that may be a removal. */
     void releaseIfReached() {
         if (disk instanceof MeasuredDisk measured && !measured.fits(RESUME_BYTES)) {
             measured.release().run();
         }
     }
 
-    /** For a platform that cannot tell its free space, and allocates the reserve instead. */
+    /** Enables the reserve on a platform that cannot measure its free space, and preallocates the reserve instead. */
     public void watch(Disk preallocated) {
         disk = preallocated;
     }
@@ -104,7 +104,7 @@ public final class DiskReserve {
         return disk.hasSpare(bytes);
     }
 
-    /** Throws unless so many bytes fit beside the reserve. */
+    /** Throws unless this many bytes fit in addition to the reserve. */
     void require(long bytes) {
         if (bytes > 0 && !disk.fits(bytes)) {
             throw new IbidException(
@@ -134,7 +134,7 @@ public final class DiskReserve {
         }
     }
 
-    /** An estimate, which is 0 only for a change that just removes. */
+    /** Estimates the bytes that a change adds. Returns 0 only for a change that just removes. */
     private static long addedBytes(Change change, boolean isStatement) {
         return switch (change) {
             case Change.Local local -> writtenBytes(local, isStatement);
@@ -149,8 +149,8 @@ public final class DiskReserve {
     }
 
     /**
-     * A login that hides undelivered work copies it and frees nothing. An {@code EVICT} passes even if it retains some
-     * copies.
+     * Returns the bytes that a transaction writes. A login that hides undelivered work copies it and frees nothing, so
+     * its copies count. Those of an {@code EVICT} do not.
      */
     private static long writtenBytes(Change.Local transaction, boolean isStatement) {
         long bytes = 0;

@@ -12,9 +12,9 @@ import io.ibid.core.threshold.StoreThreshold;
 import org.slf4j.Logger;
 
 /**
- * Expires remote peers that stay away, and then purges the tombstones that only they still lacked. Runs soon after the
- * database opens and then daily, in small steps between which other writers get the write lock. A failed step ends the
- * scan, and the next run starts over. Loop only.
+ * Expires remote peers that stay offline, and then purges the tombstones that only they still lacked. Runs soon after
+ * the database opens and then daily, in small steps between which other writers get the write lock. A failed step ends
+ * the scan, and the next run starts over. Loop only.
  */
 final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
@@ -57,7 +57,7 @@ final class Housekeeping {
         }
     }
 
-    /** A scan with the current settings. */
+    /** Returns a new scan with the current settings. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
         return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsReportedUpTo);

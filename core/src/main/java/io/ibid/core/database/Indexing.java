@@ -47,7 +47,8 @@ public final class Indexing {
     /**
      * Creates an index.
      *
-     * @param ifNotExists an index of that name is left as it is; when it is being built, its end is waited for
+     * @param ifNotExists whether to accept an existing index of that name, and to wait for its build if that is in
+     *     flight
      * @param done called with null when the index is built and statements use it, or with the failure
      */
     public void create(IndexShape shape, boolean ifNotExists, Consumer<@Nullable Throwable> done) {

@@ -13,8 +13,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps the summary of what this peer wants from other devices and has for them. A peer that only writes to a
- * collection needs a link to a subscriber too, so the collections that it has written to count as well. Loop only.
+ * Maintains the summary of the collections that this peer wants from other devices, or has for them. A peer that only
+ * writes to a collection needs a link to a subscriber too, so the collections that it has written count as well. Loop
+ * only.
  */
 final class LocalTopics {
     private final SyncEngine sync;

@@ -28,7 +28,7 @@ public final class ReadFailures {
         this.resumeWork = resumeWork;
     }
 
-    /** Runs a task that must not keep the caller from its next one. Any other failure than a read's is thrown. */
+    /** Runs a task whose failed read must not keep the caller from its next task. Other failures are thrown. */
     public void guard(Runnable task) {
         try {
             task.run();
@@ -40,8 +40,8 @@ public final class ReadFailures {
     }
 
     /**
-     * Handles what a task of the loop has thrown. Returns false if that is no failed read, or a session cannot end; the
-     * host must then stop the database.
+     * Handles an exception from a task of the loop. Returns false if it is no failed read, or if a session cannot be
+     * ended; the host must then stop the database.
      */
     public boolean recoverFrom(Throwable thrown) {
         if (!(thrown instanceof IbidException failure)

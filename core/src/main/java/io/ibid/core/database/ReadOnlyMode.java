@@ -24,7 +24,7 @@ final class ReadOnlyMode {
                 && !(e instanceof PermanentStorageException);
     }
 
-    /** The error for a write that the store has accepted, but could not make durable. */
+    /** Returns the error for a write that the store has accepted, but could not make durable. */
     static IbidException unconfirmed(Throwable failure) {
         return new IbidException(
                 ErrorCode.STORE_BACKEND,
@@ -32,7 +32,7 @@ final class ReadOnlyMode {
                 failure);
     }
 
-    /** Null while the database accepts writes. */
+    /** Returns why writes are rejected, or null while they are accepted. */
     @Nullable
     Throwable cause() {
         return cause.get();
@@ -48,14 +48,14 @@ final class ReadOnlyMode {
         return cause.get() instanceof DiskReserve.Reached;
     }
 
-    /** Replaces no other cause. */
+    /** Enters the mode because the reserve is reached. This replaces no other cause. */
     void enterReserve(DiskReserve.Reached reached) {
         if (cause.compareAndSet(null, reached)) {
             LOG.error("{}", reached.getMessage());
         }
     }
 
-    /** A permanent cause is never replaced. */
+    /** Enters the mode because of a failure. A permanent cause is never replaced. */
     void enter(Throwable failure) {
         Throwable before = cause.getAndUpdate(known -> known == null || mayRecoverFrom(known) ? failure : known);
         if (mayRecoverFrom(failure)) {
@@ -69,19 +69,19 @@ final class ReadOnlyMode {
         }
     }
 
-    /** The storage has recovered, which ends a temporary cause. */
+    /** Ends a temporary cause, after the storage has recovered. */
     void leave() {
         if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
             LOG.info("The storage has recovered, and the database accepts writes again");
         }
     }
 
-    /** A salvage has opened the storage again, which ends every cause but a broken invariant of the loop. */
+    /** Ends every cause but a broken invariant of the loop, after a salvage has reopened the storage. */
     void leaveAfterSalvage() {
         cause.updateAndGet(known -> known instanceof IbidException ? null : known);
     }
 
-    /** The error for a write that begins now; null while the database accepts writes, or at least removals. */
+    /** Returns the error for a write that begins now; null while the database accepts writes, or at least removals. */
     @Nullable
     IbidException rejection() {
         Throwable current = cause.get();

@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells servers about this device: while there is a link to one, its document in {@code __small_peer_info} is kept up
- * to date, and goes to servers only. Written when something of it was changed, and every
- * {@code small_peer_info_publish_interval_secs}. What a caller writes into it there comes back: so the device is asked
- * for its logs. Loop only, but for making the document.
+ * Reports this device's state to servers. While the device has a link to a server, it keeps its document in
+ * {@code __small_peer_info} up to date, and that document syncs only to servers. It is written after each change, and
+ * every {@code small_peer_info_publish_interval_secs}. A server's writes to the document sync back, which is how the
+ * device is asked for its logs. Loop only, except for building the document.
  */
 public final class SmallPeerInfo {
     private static final Logger log = Logs.of(SmallPeerInfo.class);
 
     private static final long GATHER_MS = 1_000;
 
-    /** Names in the document, and in {@code system:system_info}. */
+    /** Each figure's name in the document, and its name in {@code system:system_info}. */
     private static final String[][] DISK_USAGE = {
         {"device_available", "fs_device_available"},
         {"device_total", "fs_device_total"},
@@ -63,7 +63,7 @@ public final class SmallPeerInfo {
     private @Nullable Told told;
     private Timers.@Nullable Timer next;
 
-    /** What is written as soon as it has changed. */
+    /** The values whose change causes a write at once. */
     private record Told(PeerDescription description, String metadata) {}
 
     SmallPeerInfo(Database database, Presence presence, Env env) {
@@ -80,9 +80,9 @@ public final class SmallPeerInfo {
     }
 
     /**
-     * What servers are told from now on, if anything.
+     * Sets whether the device reports to servers from now on, and with which metadata.
      *
-     * @param object the application's own part; a JSON object
+     * @param object the application's own metadata, as a JSON object
      */
     public void tell(boolean enabled, String object) {
         isEnabled = enabled;
@@ -147,7 +147,7 @@ public final class SmallPeerInfo {
         log.warn("Cannot write this device's small peer info for servers: {}", cause.getMessage());
     }
 
-    /** Any thread. Scans the files of the database. */
+    /** Builds the document, which scans the database's files. Thread-safe. */
     private Value.Struct document(Told now, List<Connection> connections, Grant grant) {
         try (Published snapshot = database.published()) {
             return document(snapshot.source(database.settings().reading()), now, connections, grant);
@@ -193,7 +193,7 @@ public final class SmallPeerInfo {
         return rows == null ? List.of() : rows;
     }
 
-    /** How many links to other peers there are, by what carries them. */
+    /** Returns the number of links to other peers for each transport. */
     private static Value transports(List<Connection> connections) {
         SortedMap<String, Long> counts = new TreeMap<>();
         connections.forEach(connection -> counts.merge(connection.transport(), 1L, Long::sum));

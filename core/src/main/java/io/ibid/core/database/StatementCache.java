@@ -17,13 +17,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs
- * use a few hundred statements with parameters, and one that builds a new text for every call gains nothing from a
- * better rule.
+ * Caches prepared statements by their text and options. Thread-safe. When the cache is full, by count or by bytes, it
+ * is emptied. Programs use a few hundred statements with parameters, and one that builds a new text for every call
+ * would gain nothing from a better policy.
  */
 public final class StatementCache {
     private record Key(String text, StatementOptions options) {
-        // Written out: the methods that the JVM makes for a record are slow until they are fully compiled.
+        // Written by hand, because the generated methods of a record are slow until the JIT has fully compiled them.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Key that && text.equals(that.text) && Objects.equals(options, that.options);
@@ -39,7 +39,7 @@ public final class StatementCache {
     private final LongSupplier sizeMax;
     private final MemoryAccount memory;
 
-    /** @param sizeMax how many statements are kept, asked whenever one more comes */
+    /** @param sizeMax supplies the most statements to keep; called whenever one is added */
     StatementCache(LongSupplier sizeMax, MemoryAccount memory) {
         this.memory = memory;
         this.sizeMax = sizeMax;
@@ -57,7 +57,7 @@ public final class StatementCache {
         return usage.statement();
     }
 
-    /** The statement, cached or new, with its usage so far. */
+    /** Returns the statement, cached or new, with its usage so far. */
     StatementUsage lookUp(String text, StatementOptions options) {
         if (QueryThreshold.CACHED_STATEMENT_CHARS.isExceededBy(text.length())) {
             return new StatementUsage(Statement.prepare(text, options));
@@ -83,7 +83,7 @@ public final class StatementCache {
         return statement;
     }
 
-    /** One by one, so that the account stays right while other threads add statements. */
+    /** Removes the statements one by one, so that the account stays right while other threads add some. */
     private void clear() {
         for (Key key : statements.keySet()) {
             StatementUsage removed = statements.remove(key);
@@ -93,7 +93,7 @@ public final class StatementCache {
         }
     }
 
-    /** {@code system:shared_statements}. */
+    /** Returns {@code system:shared_statements}. */
     SystemCollection systemCollection() {
         return new SystemCollection() {
             @Override

@@ -11,11 +11,12 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 
 /**
- * What the parameters mean for the statements that begin now. Immutable; made once per change of a parameter.
+ * The settings that the parameters imply for statements that begin now. Immutable; derived again after each change of a
+ * parameter.
  *
- * @param options how statements are bound where the caller has no wish of its own
- * @param reading how they look at documents
- * @param writing how they bound documents
+ * @param options how statements are bound, unless the caller has options of its own
+ * @param reading which documents they see
+ * @param writing the limits of their writes
  */
 public record StatementSettings(
         ParameterValues values, StatementOptions options, ReadSettings reading, WriteSettings writing) {
@@ -41,7 +42,7 @@ public record StatementSettings(
         return new StatementSettings(values, options, reading, writing);
     }
 
-    /** The options of a caller that says how fields are typed, like an endpoint of HTTP. */
+    /** Returns the options for a caller that chooses the strict mode itself, such as an HTTP endpoint. */
     public StatementOptions options(boolean strict) {
         return new StatementOptions(
                 strict, strict, options.objectDefault(), options.restrictSubscriptions(), options.directives());

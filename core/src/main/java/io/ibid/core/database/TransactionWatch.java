@@ -47,7 +47,7 @@ public final class TransactionWatch {
         this.parameters = parameters;
     }
 
-    /** Any thread. */
+    /** Starts the timer, unless it is running. Thread-safe. */
     void onLockRequested() {
         arm();
     }
@@ -66,7 +66,7 @@ public final class TransactionWatch {
         }
     }
 
-    /** The shortest of the configured intervals, so that no report is late. */
+    /** Returns the shortest of the configured intervals, so that no report is late. */
     private long intervalMs() {
         ParameterValues values = parameters.current();
         long longest = values.get(Catalogue.TRANSACTION_DURATION_BEFORE_LOGGING_MS);

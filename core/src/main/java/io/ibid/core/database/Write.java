@@ -6,10 +6,10 @@ import io.ibid.core.store.decision.Decision;
 /** A decision that queues for the write lock, with the callbacks of its owner. */
 public interface Write {
 
-    /** The writer's name in the log. */
+    /** Returns the writer's name in the log. */
     String who();
 
-    /** The decision, which a lock holder runs once. */
+    /** Returns the decision, which a lock holder runs once. */
     Decision decision();
 
     /**
@@ -19,19 +19,19 @@ public interface Write {
     boolean isShared();
 
     /**
-     * This write holds the lock, and its decision has not run: its owner must call {@link WritePath#serve}. Any thread;
-     * must not block.
+     * Called when this write holds the lock and its decision has not run. Its owner must then call
+     * {@link WritePath#serve}. Runs on any thread, and must not block.
      */
     void granted();
 
     /**
-     * Loop. Revokes the lock if its owner has been idle for {@code idleMs}. Returns true if so; the caller must then
-     * release the lock.
+     * Revokes the lock if its owner has been idle for {@code idleMs}, and returns whether it did. The caller must then
+     * release the lock. Loop only.
      */
     default boolean expire(long idleMs) {
         return false;
     }
 
-    /** Loop. The outcome is durable and, for a commit, published. Called once. */
+    /** Called once, on the loop, when the outcome is durable and, for a commit, published. */
     void done(Decided decided);
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * and then releases the lock without waiting for the disk.
  *
  * <p>Handing the lock to a sleeping thread costs more than most writes. So the holder may also run the
- * {@linkplain Write#isShared shared} writes queued right behind it, in their order (Hendler, Incze, Shavit and Tzafrir,
- * "Flat combining", 2010). Their number and time are bounded, because the holder's own caller is waiting too.
+ * {@linkplain Write#isShared shared} writes queued directly after it, in their order (Hendler, Incze, Shavit and
+ * Tzafrir, "Flat combining", 2010). Their number and time are bounded, because the holder's own caller is waiting too.
  *
  * <p>No method blocks. A write enters the queue before it is counted, and the thread that raises the count from 0
  * grants the lock to the head of the queue. So a count above 0 means that the queue is not empty. A combined write is
@@ -36,17 +36,17 @@ final class WriteLock {
             this.sinceMs = sinceMs;
         }
 
-        /** Loop. See {@link Write#expire}. */
+        /** See {@link Write#expire}. Loop only. */
         boolean expire(long idleMs) {
             return write.expire(idleMs);
         }
 
-        /** The writer's name in the log. */
+        /** Returns the writer's name in the log. */
         String who() {
             return write.who();
         }
 
-        /** When the lock was requested, on the monotonic clock. */
+        /** Returns when the lock was requested, on the monotonic clock. */
         long sinceMs() {
             return sinceMs;
         }
@@ -66,8 +66,8 @@ final class WriteLock {
     }
 
     /**
-     * Any thread. Calls {@link Write#granted}, now or later, on this thread or on another one, unless an earlier holder
-     * combines the write with its own.
+     * Queues a write. {@link Write#granted} is called now or later, on this thread or another, unless an earlier holder
+     * combines the write with its own. Thread-safe.
      */
     void request(Write write) {
         waiting.add(new Claim(write, clock.monotonicMs()));
@@ -77,8 +77,8 @@ final class WriteLock {
     }
 
     /**
-     * Lock holder. Removes the next write for the holder to perform; null when there is none, or it must acquire the
-     * lock itself.
+     * Removes the next write for the holder to perform. Returns null if there is none, or if that write must acquire
+     * the lock itself. Requires the write lock.
      */
     @Nullable
     Write take() {
@@ -94,7 +94,7 @@ final class WriteLock {
         return next.write;
     }
 
-    /** Lock holder. Grants the lock to the head of the queue. */
+    /** Releases the lock, and grants it to the head of the queue. Only the holder may call this. */
     void release() {
         if (holder == null) {
             throw new AssertionError("the write lock was released while nobody held it");
@@ -117,7 +117,7 @@ final class WriteLock {
         }
     }
 
-    /** Any thread. Removes the waiting writes; the lock is not granted from now on. */
+    /** Removes the waiting writes. The lock is never granted again. Thread-safe. */
     void close(Consumer<Write> refused) {
         closed = true;
         for (Claim claim = waiting.poll(); claim != null; claim = waiting.poll()) {
@@ -127,18 +127,18 @@ final class WriteLock {
 
     // ---- Diagnostics: any thread, and possibly stale
 
-    /** Null while the lock is free. */
+    /** Returns the holder, or null while the lock is free. */
     @Nullable
     Claim holder() {
         return holder;
     }
 
-    /** When the lock was last granted, on the monotonic clock. */
+    /** Returns when the lock was last granted, on the monotonic clock. */
     long heldSinceMs() {
         return heldSinceMs;
     }
 
-    /** The head of the queue; null when it is empty. */
+    /** Returns the head of the queue; null when it is empty. */
     @Nullable
     Claim next() {
         return waiting.peek();

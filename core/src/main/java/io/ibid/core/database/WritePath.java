@@ -46,16 +46,15 @@ public final class WritePath implements Writer {
     public interface Handoff {
 
         /**
-         * Lock holder. Called after each write.
+         * Called by the lock holder after each write.
          *
          * @param settle must run on the loop, in the order of these calls and before the writes of the next holder
-         * @param isOnly whether this is the holder's only write, so that nobody but its owner is about to wait for the
-         *     fsync
+         * @param isOnly whether this is the holder's only write, so that only its owner is about to wait for the fsync
          */
         void performed(Runnable settle, boolean isOnly);
     }
 
-    /** What the lock holder did for one write. Nothing of it is durable yet. */
+    /** The result of one write by the lock holder. It is not durable yet. */
     private sealed interface Outcome {
         record Committed(Commit commit) implements Outcome {}
 
@@ -65,7 +64,7 @@ public final class WritePath implements Writer {
         /** A new state without a commit, such as a step of an index build. The snapshot is acquired. */
         record NewState(Published state) implements Outcome {}
 
-        /** The write was refused or has failed, and waits for no fsync. */
+        /** The write was rejected or has failed, and waits for no fsync. */
         record Rejected(Decided decided) implements Outcome {}
     }
 
@@ -129,8 +128,8 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Any thread. As {@link #submit}, for a short decision that an earlier lock holder may run; see
-     * {@link Write#isShared}.
+     * As {@link #submit}, for a short decision that an earlier lock holder may run; see {@link Write#isShared}.
+     * Thread-safe.
      */
     @Override
     public void submitShared(Decision decision, Consumer<Decided> done) {
@@ -143,16 +142,16 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Loop. Passes the writes of contents to a host that runs its transactions on the loop, and so can call
-     * {@link #overtake}.
+     * Passes the writes of blobs to a host that runs its transactions on the loop, and so can call {@link #overtake}.
+     * Loop only.
      */
     public void routeContentsTo(Writer writer) {
         contentWriter = writer;
     }
 
     /**
-     * Lock holder, on the loop. Performs a write without a commit ahead of the holder's open transaction. That moves
-     * the head, so the holder must have acquired the state that its transaction reads.
+     * Performs a write without a commit ahead of the holder's open transaction. That moves the head, so the holder must
+     * have acquired the state that its transaction reads. The lock holder calls this on the loop.
      */
     public void overtake(Decision decision, Consumer<Decided> done) {
         Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, false, done)));
@@ -163,7 +162,8 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Any thread. Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision.
+     * Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision.
+     * Thread-safe.
      */
     public void request(Write write) {
         lock.request(write);
@@ -171,8 +171,8 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Lock holder. Performs the granted write, and then the shared writes queued right behind it. The caller must then
-     * {@link #release}.
+     * Performs the granted write, and then the shared writes that are queued directly after it. Requires the write
+     * lock, which the caller must then {@link #release}.
      */
     public void serve(Write granted, Handoff handoff) {
         Write next = granted;
@@ -191,13 +191,17 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** Lock holder, after it has handed all its writes to the loop. Grants the lock to the next write in the queue. */
+    /**
+     * Grants the lock to the next write in the queue. The holder calls this after it has handed all its writes to the
+     * loop.
+     */
     public void release() {
         lock.release();
     }
 
     /**
-     * Lock holder. On success the pipeline gets the newest state, and so publishes the unconfirmed commits before it.
+     * Tests whether the storage has recovered. If so, the pipeline gets the newest state, and publishes the unconfirmed
+     * commits before it. Requires the write lock.
      */
     private void tryToRecover(Handoff handoff) {
         Outcome outcome;
@@ -226,7 +230,7 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** Loop. Lets the database recover although nobody writes. */
+    /** Schedules an empty write, so that the database recovers even if no caller writes. Loop only. */
     private void scheduleProbe() {
         if (!isProbing && readOnly.isTemporary()) {
             isProbing = true;
@@ -240,7 +244,7 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** Lock holder. Decides and writes one change, without waiting for the disk. */
+    /** Decides and writes one change, without waiting for the disk. Requires the write lock. */
     private Outcome perform(Write write) {
         IbidException rejection = readOnly.rejection();
         if (rejection != null) {
@@ -257,7 +261,10 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** The quota applies to statements and units, and not to the database's own upkeep. */
+    /**
+     * Checks the reserve and the quota. The quota applies to statements and units, and not to the database's own
+     * maintenance.
+     */
     private Change admitted(Change change, Write write) {
         boolean isStatement = !(write instanceof BackgroundWrite);
         try {
@@ -321,7 +328,7 @@ public final class WritePath implements Writer {
         return new Outcome.Rejected(new Decided.Failed(cause));
     }
 
-    /** Loop, in the order of the writes. Calls {@code done} once the outcome is durable and published. */
+    /** Calls {@code done} once the outcome is durable and published. Runs on the loop, in the order of the writes. */
     private void settle(Outcome outcome, Consumer<Decided> done) {
         switch (outcome) {
             case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
@@ -340,7 +347,7 @@ public final class WritePath implements Writer {
         }
     }
 
-    /** Any thread. Rejects all writes until the database is opened again, because an invariant is broken. */
+    /** Rejects all writes until the database is opened again, because an invariant is broken. Thread-safe. */
     public void makeReadOnly(Throwable cause) {
         boolean couldEnd = ReadOnlyMode.mayRecoverFrom(cause)
                 || (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CORRUPT);
@@ -348,13 +355,14 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Loop. Runs a task on the loop as holder of the write lock, once every earlier write is published or has failed.
+     * Runs a task on the loop while it holds the write lock, once every earlier write is published or has failed. Loop
+     * only.
      */
     void runAlone(String who, Runnable task) {
         request(new ExclusiveWrite(this, who, task));
     }
 
-    /** In a task of {@link #runAlone}: continues from what a salvage has left in the storage. */
+    /** Reloads the state that a salvage has left in the storage. Must be called in a task of {@link #runAlone}. */
     void restartAfterSalvage() {
         store.reload();
         lastCommit = store.head().commitId();
@@ -364,8 +372,8 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Any thread but the loop's. Makes the database read-only if its files are gone, which otherwise only the next
-     * write would notice.
+     * Makes the database read-only if its files are gone, which otherwise only the next write would notice. Any thread
+     * but the loop.
      */
     public void verifyFiles() {
         try {
@@ -380,14 +388,14 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Any thread. The last commit that is decided, even if it is not durable or only a recovery will finish it; 0
-     * before the first write.
+     * Returns the last decided commit, even if it is not durable or only a recovery will finish it. Returns 0 before
+     * the first write. Thread-safe.
      */
     long lastCommit() {
         return lastCommit;
     }
 
-    /** Any thread. Why the database rejects writes; null while it accepts them. */
+    /** Returns why the database rejects writes, or null while it accepts them. Thread-safe. */
     public @Nullable Throwable readOnlyCause() {
         return readOnly.cause();
     }
@@ -410,7 +418,9 @@ public final class WritePath implements Writer {
         fullDiskListener = listener;
     }
 
-    /** Lock holder. Whether the database accepts writes, and so many bytes fit beside the reserve. */
+    /**
+     * Whether the database accepts writes, and this many bytes fit in addition to the reserve. Requires the write lock.
+     */
     boolean hasSpace(long bytes) {
         return !isReadOnly() && reserve.hasSpare(bytes);
     }
@@ -436,7 +446,7 @@ public final class WritePath implements Writer {
         quota.reserve(bytes);
     }
 
-    /** Any thread. Whether a write waits for the lock; possibly stale. */
+    /** Whether a write waits for the lock. The result may be stale. Thread-safe. */
     public boolean isContended() {
         return lock.next() != null;
     }
@@ -446,8 +456,8 @@ public final class WritePath implements Writer {
     }
 
     /**
-     * Any thread. Cancels the write in flight and all later ones. The store may be closed once {@link #isWriting} is
-     * false.
+     * Cancels the write in flight and all later ones. The store may be closed once {@link #isWriting} is false.
+     * Thread-safe.
      */
     public void stop() {
         isStopped = true;
@@ -459,7 +469,7 @@ public final class WritePath implements Writer {
         return isWriting;
     }
 
-    /** Fails the writes that still wait for the lock or for their fsync. The loop has ended. */
+    /** Fails the writes that still wait for the lock or for their fsync. Called after the loop has ended. */
     void close() {
         IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
         lock.close(write -> write.done(new Decided.Failed(closed)));
@@ -477,7 +487,7 @@ public final class WritePath implements Writer {
             return false;
         }
 
-        /** The detour through a worker puts it behind the loop's tasks for the earlier holders. */
+        /** The detour through a worker queues this write after the loop's tasks for the earlier holders. */
         @Override
         public void granted() {
             path.offload.run(() -> {}, failure -> path.pipeline.after(0, false, this::done));

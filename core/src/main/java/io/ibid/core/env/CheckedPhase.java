@@ -12,18 +12,18 @@ public interface CheckedPhase<P extends CheckedPhase<P>> {
     boolean canBecome(P next);
 
     /**
-     * Whether the machine moves with every change that syncs. Such moves are logged at TRACE, because DEBUG goes to the
-     * log files.
+     * Whether the machine changes its phase with every change that syncs. Such transitions are logged at TRACE, because
+     * DEBUG goes to the log files.
      */
     default boolean isOnHotPath() {
         return false;
     }
 
     /**
-     * Checks and logs the move, and returns the next phase.
+     * Checks and logs the transition, and returns the next phase.
      *
      * @param owner the state machine, whose {@code toString} goes into the log and into the error
-     * @throws AssertionError if the move is illegal, which is a bug here and never the remote peer's fault
+     * @throws AssertionError if the transition is illegal, which is a bug here and never the remote peer's fault
      */
     default P transitionTo(P next, Object owner) {
         if (!canBecome(next)) {

@@ -1,18 +1,18 @@
 package io.ibid.core.env;
 
 /**
- * Time as the core sees it. Durations, timeouts and retention use {@link #monotonicMs}; only the hybrid clock reads
- * {@link #wallMs}.
+ * The core's source of time. Durations and timeouts use {@link #monotonicMs}. The hybrid clock and stored timestamps
+ * use {@link #wallMs}.
  */
 public interface Clock {
 
-    /** Milliseconds since 1970 by the device's clock, which may jump. */
+    /** Returns the milliseconds since 1970 by the device's clock, which may jump. */
     long wallMs();
 
-    /** Milliseconds since some fixed moment; never goes back. */
+    /** Returns the milliseconds since some fixed moment. Never goes back. */
     long monotonicMs();
 
-    /** Nanoseconds since some fixed moment, for measuring; as fine as the clock is. */
+    /** Returns the nanoseconds since some fixed moment, at the clock's resolution. Used for measurements. */
     default long nanoTime() {
         return monotonicMs() * 1_000_000;
     }

@@ -47,14 +47,14 @@ public record ConnectionFailure(Kind kind, String text) {
          */
         CLOSED,
         /**
-         * The TLS handshake was cut off or took too long, as when a device sleeps or is busy. That says nothing about
-         * keys or logins.
+         * The TLS handshake was cut off or took too long, as when a device sleeps or is busy. That implies nothing
+         * about keys or logins.
          */
         ABANDONED,
         OTHER
     }
 
-    /** Whether nobody has answered at the address. */
+    /** Whether the address did not respond at all. */
     public boolean isUnreachable() {
         return kind == Kind.UNKNOWN_HOST || kind == Kind.REFUSED || kind == Kind.NO_RESPONSE;
     }

@@ -4,15 +4,15 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.storage.Storage;
 
 /**
- * Everything a database gets from the world.
+ * All effects that a database gets from its host.
  *
- * @param offload takes statements, units and other blocking work
- * @param transfers takes the calls of {@code blobs} that may wait for an object store
- * @param syncs takes the syncs of {@code durable}, one at a time
- * @param signatures by the key that names this device
- * @param durable the store of record
+ * @param offload runs statements, units and other blocking work
+ * @param transfers runs the calls of {@code blobs} that may wait for an object store
+ * @param syncs runs the fsyncs of {@code durable}, one at a time
+ * @param signatures signs with this device's key
+ * @param durable the storage of the database
  * @param scratch disposable storage for staging and spills; may be empty at every start
- * @param memory what this database may keep in the heap
+ * @param memory the accounts of this database's heap memory
  */
 public record Env(
         Clock clock,

@@ -1,21 +1,22 @@
 package io.ibid.core.env;
 
 /**
- * What has arrived on a connection, counting the bytes of frames that are not whole yet. Time limits follow it, so that
- * they end a dead or stalling connection and not a slow one.
+ * The progress of receiving on a connection, including the bytes of incomplete frames. Timeouts use it, so that they
+ * end a dead or stalled connection and not a slow one.
  *
- * @param bytes since the connection began
- * @param silentMs the time since the last of them, or more if the transport cannot tell exactly
+ * @param bytes the bytes received since the connection began
+ * @param silentMs the time since the last byte, or more if the transport cannot measure it exactly
  */
 public record Inflow(long bytes, long silentMs) {
-    /** Of a transport that sees only whole frames. */
+    /** The inflow of a transport that sees only whole frames. */
     public static final Inflow UNKNOWN = new Inflow(0, Long.MAX_VALUE);
 
     /** A handshake that trickles more slowly than this runs out of time. */
     private static final long SLOWEST_BYTES_PER_SECOND = 200;
 
     /**
-     * The time that the slowest link needs for so many bytes. They extend the time limit of a handshake by that much.
+     * Returns the time that the slowest link needs for this many bytes. They extend the timeout of a handshake by that
+     * much.
      */
     public static long transferMs(long bytes) {
         return bytes * 1_000 / SLOWEST_BYTES_PER_SECOND;

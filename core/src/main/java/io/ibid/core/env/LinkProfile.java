@@ -29,32 +29,38 @@ public enum LinkProfile {
         this.keepalivePercent = keepalivePercent;
     }
 
-    /** Higher is better. */
+    /** Returns the preference for this kind of link; higher is better. */
     public int rank() {
         return BLUETOOTH_LE.ordinal() - ordinal();
     }
 
-    /** The most bytes of changes or of an attachment in one frame. The settings of sync may allow fewer. */
+    /** Returns the most bytes of changes or of an attachment in one frame. The settings of sync may allow fewer. */
     public int frameBytes() {
         return frameBytes;
     }
 
-    /** How far a sender may be ahead of what its receiver has staged. The settings of sync may allow less. */
+    /**
+     * Returns how far a sender may be ahead of the bytes that its receiver has staged. The settings of sync may allow
+     * less.
+     */
     public long creditBytes() {
         return creditBytes;
     }
 
-    /** The most bytes of a unit that leave at once, whatever the speed of the link. The rest is paced. */
+    /** Returns the most bytes of a unit that leave at once, whatever the speed of the link. The rest is paced. */
     public long unpacedBytes() {
         return unpacedBytes;
     }
 
-    /** How long changes are batched while the previous unit is unanswered. The settings of sync may ask for longer. */
+    /**
+     * Returns how long changes are batched while the previous unit is unacknowledged. The settings of sync may ask for
+     * longer.
+     */
     public long batchWindowMs() {
         return batchWindowMs;
     }
 
-    /** The keepalive interval and timeout, in percent of the standard ones. */
+    /** Returns the keepalive interval and timeout, in percent of the standard ones. */
     public int keepalivePercent() {
         return keepalivePercent;
     }

@@ -1,7 +1,8 @@
 package io.ibid.core.env;
 
 /**
- * The network as the core sees it: it asks for a connection and is told of links; it never touches a socket. Loop only.
+ * The core's interface to the network. The core requests connections and receives links, and never touches a socket.
+ * Loop only.
  */
 public interface Links {
 
@@ -13,12 +14,12 @@ public interface Links {
 
     /** Receives the outcome of one dial. */
     interface Dialler {
-        /** The handler that the core returns is told everything about the link from now on. */
+        /** Called with the new link. The returned handler receives all of the link's events from now on. */
         Link.Handler connected(Link link);
 
         void failed(ConnectionFailure failure);
 
-        /** For a network that cannot tell the kinds of failure apart. */
+        /** Reports a failure for a network that cannot distinguish their kinds. */
         default void failed(String reason) {
             failed(new ConnectionFailure(ConnectionFailure.Kind.OTHER, reason));
         }

@@ -10,9 +10,8 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * The loggers of this library. What they are told goes to SLF4J, or to whatever the process has installed in its place:
- * an embedded database keeps a log of its own and asks SLF4J for nothing when the application has no provider. Any
- * thread.
+ * Creates this library's loggers. Their messages go to SLF4J, or to the {@link Sink} that the process has installed. An
+ * embedded database keeps a log of its own, and does not use SLF4J if the application has no provider. Thread-safe.
  */
 public final class Logs {
     private static volatile @Nullable Sink installed;
@@ -20,14 +19,14 @@ public final class Logs {
 
     private Logs() {}
 
-    /** Takes what is logged, on the thread that logs; must not block. */
+    /** Receives log messages on the logging thread. Must not block. */
     public interface Sink {
         boolean isEnabled(String logger, Level level);
 
         void log(String logger, Level level, String message, @Nullable Throwable failure);
     }
 
-    /** Hears of errors, wherever the log goes; must not block. */
+    /** Receives all errors, regardless of the sink. Must not block. */
     public interface Errors {
         void happened(String logger, String message);
     }
@@ -40,12 +39,12 @@ public final class Logs {
         return new Routed(name);
     }
 
-    /** From now on, for the whole process. */
+    /** Installs the sink for the whole process. */
     public static void install(Sink sink) {
         installed = sink;
     }
 
-    /** This one hears of errors from now on, for the whole process. */
+    /** Installs the listener for errors, for the whole process. */
     public static void tellErrorsTo(Errors listener) {
         errors = listener;
     }
@@ -59,7 +58,7 @@ public final class Logs {
             this.name = name;
         }
 
-        /** Asked for late, because SLF4J complains aloud when it finds no provider. */
+        /** Returns SLF4J's logger. It is created lazily, because SLF4J prints a warning if it finds no provider. */
         private Logger plain() {
             Logger known = plain;
             if (known == null) {

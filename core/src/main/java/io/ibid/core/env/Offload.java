@@ -4,14 +4,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs blocking or long work beside the loop and brings its outcome back to it. Bounded threads in production, inline
- * in the simulation.
+ * Runs blocking or long work off the loop, and returns its outcome to the loop. Production uses a bounded pool of
+ * threads, and the simulation runs the work inline.
  */
 public interface Offload {
 
     /**
      * Runs {@code work} off the loop, then {@code done} as a later task of the loop (never from within this call) with
-     * null, or with what {@code work} threw.
+     * null or the exception that {@code work} threw.
      */
     void run(Runnable work, Consumer<@Nullable Throwable> done);
 

@@ -7,8 +7,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names a device: its compressed P-256 public point. In text "pk" and the point in base64url without padding. Ordered
- * as unsigned bytes, which decides between two links of one pair of peers. Immutable.
+ * The identity of a device: its compressed P-256 public point. As a string it is "pk" and the point in base64url
+ * without padding. Keys are ordered as unsigned bytes, which breaks the tie between two links of one pair of peers.
+ * Immutable.
  */
 public final class PeerKey implements Comparable<PeerKey> {
     /** Length of {@link #bytes}. */
@@ -22,7 +23,7 @@ public final class PeerKey implements Comparable<PeerKey> {
         this.bytes = bytes;
     }
 
-    /** The key of these 33 bytes. */
+    /** Returns the key of these 33 bytes. */
     public static PeerKey of(byte[] bytes) {
         if (bytes.length != LENGTH) {
             throw new IllegalArgumentException("a peer key has " + LENGTH + " bytes, not " + bytes.length);
@@ -33,7 +34,7 @@ public final class PeerKey implements Comparable<PeerKey> {
     /**
      * Reads what {@link #toString} writes.
      *
-     * @throws IbidException {@code validation/invalid} for any other text
+     * @throws IbidException {@code validation/invalid} for any other string
      */
     public static PeerKey parse(String text) {
         if (text.startsWith(PREFIX)) {
@@ -53,7 +54,7 @@ public final class PeerKey implements Comparable<PeerKey> {
         return new IbidException(ErrorCode.VALIDATION, "invalid peer key \"" + text + "\"");
     }
 
-    /** A new array. */
+    /** Returns a copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();
     }

@@ -5,6 +5,6 @@ public interface Randomness {
 
     void fill(byte[] bytes);
 
-    /** Uniform in {@code [0, bound)}; bound > 0. */
+    /** Returns a uniformly distributed number in {@code [0, bound)}. The bound must be positive. */
     long below(long bound);
 }

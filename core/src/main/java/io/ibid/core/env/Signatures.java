@@ -1,11 +1,11 @@
 package io.ibid.core.env;
 
-/** Signatures by the keys that name devices. Any thread; one takes some tenths of a millisecond. */
+/** Signs and verifies with devices' keys. Thread-safe. Each call takes some tenths of a millisecond. */
 public interface Signatures {
-    /** Bytes of every signature. */
+    /** The length of every signature. */
     int BYTES = 64;
 
-    /** The signature of this device. */
+    /** Signs a message with this device's key. */
     byte[] sign(byte[] message);
 
     /** Whether the device of this key has signed the message. */

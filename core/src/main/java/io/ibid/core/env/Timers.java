@@ -1,14 +1,17 @@
 package io.ibid.core.env;
 
-/** Calls back on the loop, later. */
+/** Schedules tasks on the loop. */
 public interface Timers {
 
-    /** Any thread. Runs {@code task} on the loop after {@code delayMs} milliseconds of monotonic time (0: soon). */
+    /**
+     * Runs {@code task} on the loop after {@code delayMs} milliseconds of monotonic time, or as soon as possible for 0.
+     * Thread-safe.
+     */
     Timer after(long delayMs, Runnable task);
 
-    /** A pending call. */
+    /** A scheduled task. */
     interface Timer {
-        /** No effect once the task has begun. Loop only. */
+        /** Cancels the task, unless it has begun. Loop only. */
         void cancel();
     }
 }

@@ -1,9 +1,9 @@
 /**
- * The interfaces between the pure core and the world: clock, randomness, timers, links, signatures, blobs, offloaded
- * work, and the name of a device in it.
+ * The interfaces through which the pure core reaches its effects: clock, randomness, timers, links, signatures, blobs
+ * and offloaded work. The package also has {@link io.ibid.core.env.PeerKey}, the identity of a device.
  *
- * <p>Production implements them in {@code io.ibid.peer}, the simulation in {@code io.ibid.simulation}; the core is the
- * same code in both. Imports only {@code storage} and {@code error}.
+ * <p>Each host implements the interfaces, and so does the simulation; the core is the same code in all of them. Imports
+ * only {@code storage}, {@code memory} and {@code error}.
  */
 @NullMarked
 package io.ibid.core.env;

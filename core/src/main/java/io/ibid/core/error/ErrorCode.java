@@ -1,6 +1,6 @@
 package io.ibid.core.error;
 
-/** The stable codes of {@link IbidException}. The text is what users, HTTP bodies and the SDK see; it never changes. */
+/** The stable codes of {@link IbidException}. Users, HTTP bodies and the SDK see a code's text, which never changes. */
 public enum ErrorCode {
     QUERY_INVALID("query/invalid"),
     QUERY_EVALUATION("query/evaluation"),

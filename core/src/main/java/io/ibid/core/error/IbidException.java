@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operating error: something outside the program (input, disk, remote peer, limit) is wrong, and the message names
- * it. A broken invariant of our own is an {@link AssertionError} instead and stops the instance.
+ * it. A broken invariant is an {@link AssertionError} instead and stops the instance.
  */
 public class IbidException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -2,21 +2,24 @@ package io.ibid.core.error;
 
 import java.util.Locale;
 
-/** Finds what a mistyped name was probably meant to be. */
+/** Suggests the intended name for a mistyped one. */
 public final class NearestName {
 
-    /** A shorter name is in many others. */
+    /** The shortest name that is matched as a substring. Shorter ones occur in too many others. */
     private static final int CONTAINED_MIN = 4;
 
     private NearestName() {}
 
-    /** The message for an unknown name, with the candidate that resembles it most. */
+    /** Returns the message for an unknown name, with the candidate that resembles it most. */
     public static String unknown(String what, String name, Iterable<String> candidates) {
         String nearest = of(name, candidates);
         return "unknown " + what + " '" + name + "'" + (nearest.isEmpty() ? "" : ", did you mean '" + nearest + "'?");
     }
 
-    /** The candidate with the fewest edits, the first of several; empty when there are no candidates. */
+    /**
+     * Returns the candidate with the smallest edit distance, the first in a tie, or an empty string if there are no
+     * candidates.
+     */
     public static String of(String name, Iterable<String> candidates) {
         String wanted = shorten(name);
         String best = "";
@@ -32,8 +35,8 @@ public final class NearestName {
     }
 
     /**
-     * The candidate that a mistyped name may well have been: one that it contains or that contains it, or that differs
-     * in every second letter at most; empty when none resembles it.
+     * Returns a candidate that resembles the name, or an empty string. It resembles the name if one contains the other,
+     * or if at most every second letter differs.
      */
     public static String resembling(String name, Iterable<String> candidates) {
         String wanted = shorten(name);
@@ -48,7 +51,7 @@ public final class NearestName {
         return edits(wanted, shorten(nearest)) * 2 <= wanted.length() ? nearest : "";
     }
 
-    /** As {@link #resembling}, for words of a grammar: two wrong letters at most, and one in a short word. */
+    /** As {@link #resembling}, for words of a grammar: allows two wrong letters, or one in a short word. */
     public static String typo(String word, Iterable<String> candidates) {
         String nearest = of(word, candidates);
         int allowed = word.length() <= 3 ? 1 : 2;
@@ -60,7 +63,7 @@ public final class NearestName {
         return lower.length() <= 64 ? lower : lower.substring(0, 64);
     }
 
-    /** Levenshtein's distance. */
+    /** Returns the Levenshtein distance. */
     private static int edits(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

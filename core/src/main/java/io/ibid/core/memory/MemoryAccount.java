@@ -3,8 +3,8 @@ package io.ibid.core.memory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes that one database keeps for one {@link MemoryUse}. Once the database is closed, nothing is counted. Any
- * thread.
+ * The bytes that one database keeps for one {@link MemoryUse}. Once the database is closed, nothing is counted.
+ * Thread-safe.
  */
 public final class MemoryAccount {
     private static final long CLOSED = Long.MIN_VALUE;
@@ -43,8 +43,8 @@ public final class MemoryAccount {
     }
 
     /**
-     * Reserves bytes even beyond the budget: for what must be kept in any case, or is bounded by a setting. Other work
-     * then gets less.
+     * Reserves bytes even beyond the budget: for data that must be kept in any case, or that a setting bounds. Other
+     * work then gets less.
      */
     public void reserve(long bytes) {
         long before;
@@ -74,9 +74,9 @@ public final class MemoryAccount {
     }
 
     /**
-     * How large a cache may be now: it may grow into what is free, up to half of the share. It may always have an equal
-     * part of the share, so a database that opens late is not starved; the caches of the others shrink when they are
-     * next changed.
+     * Returns how large a cache may be now. It may grow into the free memory, up to half of the share. It may always
+     * have an equal part of the share, so a database that opens late is not starved; the other databases' caches shrink
+     * when they are next changed.
      */
     public long allowanceBytes() {
         long share = shareBytes();
@@ -84,12 +84,14 @@ public final class MemoryAccount {
         return Math.min(share / 2, Math.max(equalPart, usedBytes() + budget.freeBytes(use)));
     }
 
-    /** The most that all databases together may keep for this use. Constant, so it suits the sizing of batches. */
+    /**
+     * Returns the most that all databases together may keep for this use. Constant, so it suits the sizing of batches.
+     */
     public long shareBytes() {
         return budget.shareBytes(use);
     }
 
-    /** How much {@link #tryReserve} would grant now. */
+    /** Returns how much {@link #tryReserve} would grant now. */
     public long freeBytes() {
         return Math.max(0, budget.freeBytes(use));
     }
@@ -100,8 +102,8 @@ public final class MemoryAccount {
     }
 
     /**
-     * The listener runs when any store overdraws the share of all stores, so that an idle one can shrink. It must not
-     * block.
+     * Adds a listener that runs when any store overdraws the share of all stores, so that an idle one can shrink. It
+     * must not block.
      */
     public void addOverdraftListener(Runnable listener) {
         budget.overdraftListeners.add(listener);
@@ -111,7 +113,7 @@ public final class MemoryAccount {
         budget.overdraftListeners.remove(listener);
     }
 
-    /** Sets what {@link MemoryBudget#emptyCaches} runs for this account, on any thread. */
+    /** Sets the task that {@link MemoryBudget#emptyCaches} runs for this account, on any thread. */
     public void registerCache(Runnable empty) {
         unregisterCache();
         emptyCache = empty;

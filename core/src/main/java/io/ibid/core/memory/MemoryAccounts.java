@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What one database draws from the {@link MemoryBudget} of its process. Any thread. */
+/** The accounts through which one database draws on the {@link MemoryBudget} of its process. Thread-safe. */
 public final class MemoryAccounts implements AutoCloseable {
     private final MemoryBudget budget;
     private final Map<MemoryUse, MemoryAccount> accounts = new EnumMap<>(MemoryUse.class);
@@ -18,7 +18,7 @@ public final class MemoryAccounts implements AutoCloseable {
         }
     }
 
-    /** For a database that has a heap of this size to itself. */
+    /** Creates the accounts of a database that has a heap of this size to itself. */
     public static MemoryAccounts ofHeap(long heapBytes) {
         return new MemoryBudget(heapBytes).openAccounts();
     }
@@ -27,7 +27,7 @@ public final class MemoryAccounts implements AutoCloseable {
         return Objects.requireNonNull(accounts.get(use));
     }
 
-    /** Returns everything to the budget, including what interrupted work has not released. Idempotent. */
+    /** Returns everything to the budget, including the bytes that interrupted work has not released. Idempotent. */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * The memory that all databases of a process may keep: a share of the heap for each use, and five eighths of it for all
- * uses together. The rest is left to the application, to short-lived copies and to the garbage collector. Any thread.
+ * uses together. The rest is left to the application, to short-lived copies and to the garbage collector. Thread-safe.
  */
 public final class MemoryBudget {
-    /** A growing store looks for an overdraft once in so many bytes. */
+    /** A growing store checks for an overdraft each time it has grown by this many bytes. */
     private static final int OVERDRAFT_CHECK_BYTES = 64 << 10;
 
     private final long heapBytes;
@@ -30,21 +30,21 @@ public final class MemoryBudget {
         this.heapBytes = heapBytes;
     }
 
-    /** The accounts of one more database. The caller closes them with the database. */
+    /** Opens the accounts of one more database. The caller closes them with the database. */
     public MemoryAccounts openAccounts() {
         databases.incrementAndGet();
         return new MemoryAccounts(this);
     }
 
     /**
-     * The account of one store, which releases what it has reserved when it closes. A replica's store is open without a
-     * database.
+     * Creates the account of one store, which releases its reservations when it closes. A replica's store is open
+     * without a database.
      */
     public MemoryAccount newStoreAccount() {
         return new MemoryAccount(this, MemoryUse.STORE);
     }
 
-    /** What all databases keep now. */
+    /** Returns the bytes that all databases use now. */
     public long usedBytes() {
         return totalBytes.get();
     }
@@ -58,7 +58,7 @@ public final class MemoryBudget {
         databases.decrementAndGet();
     }
 
-    /** Among how many accounts the share of a use is divided. */
+    /** Returns the number of accounts among which a use's share is divided. */
     int holders(MemoryUse use) {
         return use == MemoryUse.STORE ? Math.max(stores.get(), databases.get()) : databases.get();
     }
@@ -72,7 +72,9 @@ public final class MemoryBudget {
         return usedBytes.get(use.ordinal());
     }
 
-    /** What is left for a use; negative when its share or the whole budget is overdrawn. */
+    /**
+     * Returns the bytes that are left for a use. The result is negative if its share or the whole budget is overdrawn.
+     */
     long freeBytes(MemoryUse use) {
         return Math.min(shareBytes(use) - usedBytes(use), heapBytes / 8 * 5 - totalBytes.get());
     }

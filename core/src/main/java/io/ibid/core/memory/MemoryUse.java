@@ -1,6 +1,9 @@
 package io.ibid.core.memory;
 
-/** What memory is kept for, and how much of the heap all databases of a process may keep for it. */
+/**
+ * The uses of memory, each with the share of the heap that all databases of a process may take for it. Each constant
+ * states what happens when its share is exhausted.
+ */
 public enum MemoryUse {
     /** Documents and index entries that were read. Evicts. */
     PAGE_CACHE(1, 16),
@@ -14,10 +17,10 @@ public enum MemoryUse {
     /** Completed requests. Evicts. */
     REQUEST_HISTORY(1, 64),
 
-    /** Sorts, groups, joins and DISTINCT of running statements. Refuses. */
+    /** Sorts, groups, joins and DISTINCT of running statements. Fails the statement. */
     STATEMENTS(1, 4),
 
-    /** Results that are being collected for a caller who wants all rows at once. Refuses. */
+    /** Results that are being collected for a caller that wants all rows at once. Fails the statement. */
     RESULTS(3, 8),
 
     /** Results that observers keep up to date. An observer without memory runs its query after each change instead. */

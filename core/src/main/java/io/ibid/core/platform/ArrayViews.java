@@ -1,6 +1,6 @@
 package io.ibid.core.platform;
 
-/** Numbers at any position of a byte array, big-endian unless the name says otherwise. */
+/** Reads and writes numbers at any position of a byte array, big-endian unless the name says otherwise. */
 public final class ArrayViews {
     private ArrayViews() {}
 

@@ -2,7 +2,7 @@ package io.ibid.core.platform;
 
 import java.util.zip.Checksum;
 
-/** The checksum CRC-32C, computed by the processor where the runtime can. One thread. */
+/** Computes the checksum CRC-32C, with the processor's instruction if the runtime has it. Confined to one thread. */
 public final class Crc32c {
     private final Checksum checksum = Intrinsics.FASTEST.newCrc32c();
 

@@ -6,8 +6,8 @@ import java.math.RoundingMode;
 import java.util.List;
 
 /**
- * {@link Double#toString} as it is from JDK 19 on: the shortest digits that give the number back. Older runtimes write
- * {@code 2e23} as {@code 1.9999999999999998E23}, so peers would disagree about a query that turns a float into a
+ * {@link Double#toString} as it is from JDK 19 on: the shortest digits that parse back to the number. Older runtimes
+ * write {@code 2e23} as {@code 1.9999999999999998E23}, so peers would disagree about a query that turns a float into a
  * string.
  */
 public final class DoubleText {

@@ -3,7 +3,7 @@ package io.ibid.core.platform;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 
-/** Bytes as pairs of hexadecimal digits, written in lower case. */
+/** Formats and parses bytes as pairs of hexadecimal digits. The output is in lower case. */
 public final class Hex {
     private static final String DIGITS = "0123456789abcdef";
 
@@ -47,7 +47,7 @@ public final class Hex {
         return value;
     }
 
-    /** As Unicode writes it, such as {@code U+00A0}. */
+    /** Formats a code point as Unicode does, such as {@code U+00A0}. */
     public static String formatCodePoint(int codePoint) {
         String digits = Integer.toHexString(codePoint).toUpperCase(Locale.ROOT);
         return "U+" + "0".repeat(Math.max(0, 4 - digits.length())) + digits;

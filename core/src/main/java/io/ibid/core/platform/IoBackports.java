@@ -17,7 +17,7 @@ public final class IoBackports {
         return readNBytes(in, Integer.MAX_VALUE);
     }
 
-    /** Allocates by what arrives, because the count may come from a damaged file. */
+    /** Grows the array as bytes arrive, because the count may come from a damaged file. */
     public static byte[] readNBytes(InputStream in, int count) throws IOException {
         if (count < 0) {
             throw new IllegalArgumentException("cannot read " + count + " bytes");

@@ -8,7 +8,7 @@ public final class NumberBackports {
     private static final int HALF_INFINITY = 0x7c00;
     private static final int HALF_MIN_NORMAL = 0x400;
 
-    /** What a float has more than a half-precision number: bits of the fraction, and bias of the exponent. */
+    /** The bits of fraction, and the bias of the exponent, that a float has in excess of a half-precision number. */
     private static final int EXTRA_BITS = 13;
 
     private static final int EXTRA_BIAS = (127 - 15) << 23;

@@ -1,14 +1,14 @@
 package io.ibid.core.replication;
 
-/** What the protocol asks of its connection to the log. No method blocks. */
+/** The protocol's connection to the log. No method blocks. */
 public interface LogClient {
 
-    /** Sends a record. It may arrive never, late or twice; only reading the log tells. */
+    /** Sends a record. It may arrive never, late or twice; only reading the log shows which. */
     void append(byte[] record);
 
     /**
-     * Whether every record that was appended has failed, or lies before this offset. Until then a copy would only wait
-     * behind its original, and delay the records after it.
+     * Whether every record that was appended has failed, or lies before this offset. Until then a resent copy would
+     * only wait behind its original, and delay the records after it.
      */
     boolean isSettledBefore(long offset);
 

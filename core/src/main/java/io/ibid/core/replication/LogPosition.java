@@ -10,15 +10,15 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What a reader knows after a prefix of the log. A replica stores it in the same batch as the writes of that prefix, so
+ * A reader's state after a prefix of the log. A replica stores it in the same batch as the writes of that prefix, so
  * each write is applied exactly once, whenever the process dies.
  *
- * @param offset of the next record
- * @param fingerprint of the record before that one
+ * @param offset the offset of the next record
+ * @param fingerprint the fingerprint of the record before that one
  * @param term the offset of the latest valid CLAIM, or -1
  * @param claim the id of that CLAIM, or 0
- * @param leader its address, or empty
- * @param sequence of the term's next fragment
+ * @param leader the address in that CLAIM, or empty
+ * @param sequence the sequence number of the term's next fragment
  * @param version the offset of the last record that changed the store, or -1
  */
 public record LogPosition(
@@ -26,7 +26,7 @@ public record LogPosition(
 
     public static final LogPosition START = new LogPosition(0, 0, -1, 0, "", 0, -1);
 
-    /** The position of a replica's store; {@link #START} for an empty one. */
+    /** Returns the position of a replica's store, or {@link #START} for an empty one. */
     public static LogPosition of(Snapshot store) {
         byte[] key = key();
         byte[] value = store.get(key);

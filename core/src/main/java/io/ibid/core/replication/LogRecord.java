@@ -9,11 +9,11 @@ public sealed interface LogRecord {
 
     byte[] encode();
 
-    /** Tells this record from the one at the same offset of another log. */
+    /** Returns a number that distinguishes this record from the one at the same offset of another log. */
     long fingerprint();
 
     /**
-     * Begins a term, if the term that it names is still the latest one. So a duplicate or a latecomer deposes nobody.
+     * Begins a term, if the term that it names is still the latest one. So a duplicate or late CLAIM deposes no leader.
      *
      * @param id random and not 0
      * @param replaces the id of the latest CLAIM that the claimant has read, or 0
@@ -22,7 +22,7 @@ public sealed interface LogRecord {
     record Claim(long id, long replaces, String address) implements LogRecord {
         private static final int KIND = 1;
 
-        /** A record that every replica skips, because no CLAIM has a negative id. */
+        /** Returns a record that every replica skips, because no CLAIM has a negative id. */
         public static Claim skipped(long id) {
             return new Claim(id, -1, "");
         }

@@ -68,7 +68,7 @@ final class Proposals {
         return written;
     }
 
-    /** A sequence number whose confirmation covers every batch so far. */
+    /** Returns a sequence number whose confirmation covers every batch so far. */
     long coveringAll() {
         return open.size() > 0 ? nextSequence + 1 : written;
     }
@@ -81,7 +81,10 @@ final class Proposals {
         return confirmed;
     }
 
-    /** Sees to it that an entry from this sequence number on is sent: now, or when those in flight are confirmed. */
+    /**
+     * Ensures that an entry with at least this sequence number is sent, either now or when those in flight are
+     * confirmed.
+     */
     void request(long sequence) {
         awaited = Math.max(awaited, sequence + 1);
         sendIfAwaited();
@@ -125,7 +128,7 @@ final class Proposals {
         log.append(record);
     }
 
-    /** The log has accepted this term's fragments below the sequence number. */
+    /** Records that the log has accepted this term's fragments below the sequence number. */
     void accepted(long sequence) {
         while (!inFlight.isEmpty() && inFlight.element().sequence() < sequence) {
             Sent sent = inFlight.remove();
@@ -141,7 +144,7 @@ final class Proposals {
         resend = new Resend(progressAtMs);
     }
 
-    /** For how long records have been in flight without any coming back. */
+    /** Returns for how long records have been in flight without any being confirmed. */
     long silenceMs() {
         return inFlight.isEmpty() ? 0 : clock.monotonicMs() - progressAtMs;
     }
@@ -149,7 +152,7 @@ final class Proposals {
     /** @param readOffset the next offset to read */
     void tick(long readOffset) {
         long now = clock.monotonicMs();
-        // The first record is lost, so all the others lie behind a gap.
+        // The first record is lost, so all the others follow a gap.
         if (!inFlight.isEmpty() && resend.tryBegin(log, readOffset, now)) {
             inFlight.forEach(sent -> log.append(sent.record()));
         }

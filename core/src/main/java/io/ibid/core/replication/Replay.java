@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Turns the records of the log into writes. The result depends on the log alone, so all replicas agree on it.
  *
  * <p>A CLAIM counts if it replaces the latest one that counted. A fragment counts if it belongs to that CLAIM and has
- * the next sequence number. Everything else is skipped: duplicates, what a deposed leader still sends, and what lies
- * behind a gap until the gap is sent again. An entry takes effect with its last fragment, and never if a CLAIM comes
- * first.
+ * the next sequence number. Everything else is skipped: duplicates, records that a deposed leader still sends, and
+ * records after a gap, until the gap is sent again. An entry takes effect with its last fragment, and never if a CLAIM
+ * comes first.
  */
 final class Replay {
     private LogPosition position;
-    /** The latest position that does not lie between the fragments of an entry. Only such a one can be stored. */
+    /** The latest position that does not lie between the fragments of an entry. Only such a position can be stored. */
     private LogPosition boundary;
 
     private LogPosition stored;
@@ -37,7 +37,8 @@ final class Replay {
     }
 
     /**
-     * @param offset the position's, or the one before, to verify that this is the log which the store has followed
+     * @param offset the position's offset, or the one before it, which verifies that this is the log which the store
+     *     has followed
      * @param record null for one that no server of the cluster has written
      */
     void read(long offset, @Nullable LogRecord record) {
@@ -89,8 +90,8 @@ final class Replay {
     }
 
     /**
-     * The writes of the entries that were completed since the last call, with the position behind them; empty if that
-     * has not moved.
+     * Returns the writes of the entries that were completed since the last call, together with the position after them.
+     * The batch is empty if the position has not moved.
      */
     Batch take() {
         Batch taken = writes;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #stepDown}.
  * </ol>
  *
- * <p>The clock only times retries and gives up terms. No safety depends on it.
+ * <p>The clock only times retries and ends terms. No safety depends on it.
  */
 public final class Replication {
 
@@ -53,7 +53,7 @@ public final class Replication {
     private boolean isCandidate;
     private long logEnd;
     private long contactAtMs;
-    /** When the log last gave this replica what it waited for, or the replica began to wait. */
+    /** When the log last responded as this replica expected, or when the replica began to wait. */
     private long heardAtMs;
 
     private boolean isCutOff;
@@ -110,18 +110,18 @@ public final class Replication {
         attachment = null;
     }
 
-    /** What has been read; null unless attached. */
+    /** Returns the position up to which the log has been read, or null unless attached. */
     public @Nullable LogPosition position() {
         return attachment == null ? null : attachment.replay().position();
     }
 
-    /** How many records the log is known to hold beyond those that were read. */
+    /** Returns how many records the log is known to hold beyond those that were read. */
     public long lag() {
         LogPosition position = position();
         return position == null ? 0 : Math.max(0, logEnd - position.offset());
     }
 
-    /** The log holds at least the offsets before this one. */
+    /** Records that the log holds at least the offsets before this one. */
     public void logReaches(long end) {
         logEnd = Math.max(logEnd, end);
         contactAtMs = clock.monotonicMs();
@@ -139,8 +139,8 @@ public final class Replication {
     }
 
     /**
-     * Makes a leader send a barrier, and so give up its term in time. An idle one would keep its devices from their new
-     * leader.
+     * Reports that the log does not respond. A leader then sends a barrier, and so ends its term in time. Otherwise an
+     * idle leader would keep its devices from their new leader.
      */
     public void logIsUnreachable() {
         contactAtMs = clock.monotonicMs();
@@ -185,14 +185,14 @@ public final class Replication {
     }
 
     /**
-     * The batch that brings the store up to what has been read; may be empty. No record may be read until
+     * Returns the batch that brings the store up to the read position; it may be empty. No record may be read until
      * {@link #applied}.
      */
     public Batch takeWrites() {
         return replay().take();
     }
 
-    /** The store has received the batch of {@link #takeWrites}. */
+    /** Reports that the store has received the batch of {@link #takeWrites}. */
     public void applied() {
         Attachment attached = attachment;
         if (attached == null) {
@@ -212,7 +212,7 @@ public final class Replication {
         }
     }
 
-    /** Sends what is due, gives up a term that the log no longer confirms, and reconnects to a log that is silent. */
+    /** Sends the records that are due, ends a term that the log no longer confirms, and reconnects to a silent log. */
     public void tick() {
         long silenceMs = clock.monotonicMs() - heardAtMs;
         if (liveTerm() == null && LOG_TIMEOUT_MS.isReachedBy(silenceMs)) {
@@ -256,7 +256,7 @@ public final class Replication {
         }
     }
 
-    /** The next CLAIM must not wait behind records that no longer matter. */
+    /** Ends the term and drops its unsent records, so that the next CLAIM does not wait behind them. */
     private void end(Term term, String reason) {
         if (term.endReason() == null) {
             term.end(reason);
@@ -302,28 +302,28 @@ public final class Replication {
         return isCandidate;
     }
 
-    /** Whether the replica has reconnected to a silent log, and has heard nothing since. */
+    /** Whether the replica has reconnected to a silent log, and has received nothing since. */
     public boolean isCutOff() {
         return isCutOff;
     }
 
-    /** Whether a CLAIM is on its way. */
+    /** Whether a CLAIM is in flight. */
     public boolean isClaiming() {
         return phase instanceof Phase.Claiming;
     }
 
-    /** The term whose database is open or is to be opened; it may have ended. */
+    /** Returns the term whose database is open or is to be opened; it may have ended. */
     public @Nullable Term term() {
         return phase instanceof Phase.Leading(Term term) ? term : null;
     }
 
-    /** The {@link #term}, unless it has ended. */
+    /** Returns the {@link #term}, unless it has ended. */
     public @Nullable Term liveTerm() {
         Term term = term();
         return term != null && term.endReason() == null ? term : null;
     }
 
-    /** The term's database is closed. */
+    /** Ends the term, after its database has been closed. */
     public void stepDown() {
         if (phase instanceof Phase.Leading(Term term)) {
             end(term, "this server has resigned");
@@ -332,7 +332,10 @@ public final class Replication {
         }
     }
 
-    /** The address in the latest CLAIM; null if it has none, or names this replica, which does not hold that term. */
+    /**
+     * Returns the address in the latest CLAIM. Returns null if it has none, or if it names this replica although this
+     * replica does not hold that term.
+     */
     public @Nullable String leader() {
         LogPosition position = position();
         if (position == null || position.leader().isEmpty()) {

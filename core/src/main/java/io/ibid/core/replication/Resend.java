@@ -2,7 +2,7 @@ package io.ibid.core.replication;
 
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
 
-/** When to send unconfirmed records again: once they are known to be lost, and with exponential backoff. */
+/** Decides when to resend unconfirmed records: once they are known to be lost, and with exponential backoff. */
 final class Resend {
     private static final int DOUBLINGS_MAX = 4;
 
@@ -14,9 +14,9 @@ final class Resend {
     }
 
     /**
-     * If this returns true, the caller must send the records.
+     * Returns whether a resend is due. If so, the caller must send the records.
      *
-     * @param readOffset the records before it did not confirm them
+     * @param readOffset the next offset to read; no record before it has confirmed them
      */
     boolean tryBegin(LogClient log, long readOffset, long nowMs) {
         if (!LOG_RESEND_MS.isReachedBy((nowMs - sentAtMs) >> doublings) || !log.isSettledBefore(readOffset)) {

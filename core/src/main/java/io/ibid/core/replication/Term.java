@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One term of a leader: the storage of its database, without the waiting. A batch goes to the log and into an
+ * One term of a leader: the storage of its database, with non-blocking methods. A batch goes to the log and into an
  * {@link Overlay}, and reaches the replica's store only when it is read back. The store therefore never holds a batch
- * that the log has refused, and a leader that is deposed or killed has nothing to undo.
+ * that the log has rejected, and a leader that is deposed or killed has nothing to undo.
  */
 public final class Term {
 
@@ -45,22 +45,22 @@ public final class Term {
         this.proposals = proposals;
     }
 
-    /** The offset of the term's CLAIM. */
+    /** Returns the offset of the term's CLAIM. */
     public long number() {
         return number;
     }
 
-    /** Any thread. See {@link Storage#sizeBytes}. */
+    /** See {@link Storage#sizeBytes}. Thread-safe. */
     public long sizeBytes() {
         return store.sizeBytes();
     }
 
-    /** Any thread. See {@link Storage#erase}; it concerns this replica's files only. */
+    /** See {@link Storage#erase}. This concerns only this replica's files. Thread-safe. */
     public void erase(List<byte[]> keyPrefixes) {
         store.erase(keyPrefixes);
     }
 
-    /** Everything written so far, confirmed or not. */
+    /** Returns a snapshot of all writes so far, confirmed or not. */
     public Snapshot snapshot() {
         Snapshot below = end == null
                 ? older.batches().over(store.snapshot())
@@ -68,7 +68,7 @@ public final class Term {
         return newer.batches().over(below);
     }
 
-    /** Whether {@link #write} may be called, because it has space or will fail. */
+    /** Whether {@link #write} may be called, because it either has capacity or will fail at once. */
     public boolean acceptsWrite() {
         return end != null || proposals.hasRoom();
     }
@@ -82,7 +82,7 @@ public final class Term {
         }
     }
 
-    /** Sends what was written, and returns the ticket for {@link #isDurable}. */
+    /** Sends the batches written so far, and returns the ticket for {@link #isDurable}. */
     public long flush() {
         return end == null ? proposals.flush() : proposals.coveringAll();
     }
@@ -90,7 +90,7 @@ public final class Term {
     /**
      * Whether the log has every batch that was written before the flush.
      *
-     * @throws IbidException {@code cluster/outcome-unknown} if the term has ended without learning it
+     * @throws IbidException {@code cluster/outcome-unknown} if the term has ended without learning the outcome
      */
     public boolean isDurable(long ticket) {
         if (proposals.confirmed() >= ticket) {
@@ -104,14 +104,14 @@ public final class Term {
         return false;
     }
 
-    /** Names the next entry, for {@link #passesBarrier}. */
+    /** Returns the sequence number of the next entry, for {@link #passesBarrier}. */
     public long mark() {
         return proposals.nextSequence();
     }
 
     /**
      * Whether the log has confirmed an entry that was sent after the mark was taken, which proves that this was still
-     * the latest term then. Asks for such an entry if there is none.
+     * the latest term then. Requests such an entry if there is none.
      *
      * @throws IbidException {@code cluster/unavailable} if the term has ended without that proof
      */
@@ -144,7 +144,7 @@ public final class Term {
         }
     }
 
-    /** Why the term has ended; null while it lasts. */
+    /** Returns why the term has ended, or null while it lasts. */
     public @Nullable String endReason() {
         return end == null ? null : end.reason();
     }
@@ -157,7 +157,7 @@ public final class Term {
         return proposals;
     }
 
-    /** The store has received every confirmed entry. */
+    /** Drops the overlay's confirmed batches, after the store has received every confirmed entry. */
     void applied() {
         if (older.sequence() <= proposals.confirmed()) {
             older = newer.sequence() <= proposals.confirmed() ? Generation.EMPTY : newer;
@@ -165,14 +165,16 @@ public final class Term {
         }
     }
 
-    /** Freezes what the database sees: until it is closed, it must not meet the batches of its successor. */
+    /**
+     * Ends the term and freezes the database's view, which must not see the next leader's batches before it is closed.
+     */
     void end(String reason) {
         if (end == null) {
             end = new End(reason, store.snapshot());
         }
     }
 
-    /** The term has ended, and its database is closed. */
+    /** Releases the frozen view, after the term has ended and its database is closed. */
     void close() {
         if (end != null) {
             end.store().close();

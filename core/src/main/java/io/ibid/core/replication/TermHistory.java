@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The version vector of a replica's store: for each term that has changed the store, the sequence number of the last
- * entry that did. It tells whether a checkpoint continues a store's history after the records between the two were
+ * entry that did. It shows whether a checkpoint continues a store's history after the records between the two were
  * trimmed.
  *
  * <p>A leader ends each entry with the write that raises its term's number. So every replica keeps the vector, whatever

@@ -1,9 +1,9 @@
 /**
  * Replicates a store's batches through a log that another system keeps in order and available, such as a Kafka
- * partition. The log may lose, delay, reorder and duplicate what is sent to it, but shows every reader the same
- * records. docs/internals/replication.md explains the protocol.
+ * partition. The log may lose, delay, reorder and duplicate the records that are sent to it, but shows every reader the
+ * same records. docs/internals/replication.md explains the protocol.
  *
- * <p>Every replica, the leader too, writes to its store only what it has read from the log
+ * <p>Every replica, the leader too, writes to its store only the batches that it has read from the log
  * ({@link io.ibid.core.replication.Replay}). A leader is a replica that also proposes batches, and shows them to its
  * database on top of that store until they come back ({@link io.ibid.core.replication.Term}).
  * {@link io.ibid.core.replication.Replication} joins the two and decides when to claim and to step down.

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells from the stored acknowledgements whether a lost write was delivered. They are stored lazily, so the newest
+ * Determines from the stored acknowledgements whether a lost write was delivered. They are stored lazily, so the newest
  * writes count as undelivered.
  */
 final class AcknowledgedCommits implements Rebuild.Delivery {
@@ -40,7 +40,7 @@ final class AcknowledgedCommits implements Rebuild.Delivery {
         }
     }
 
-    /** What a device wanted is not stored, so its acknowledgement proves nothing about a single document. */
+    /** A device's subscriptions are not stored, so its acknowledgement proves nothing about a single document. */
     @Override
     public @Nullable Boolean isUndelivered(DocumentKey document, long ownCommit) {
         if (ownCommit == 0 || document.collection().equals(DocumentKey.SMALL_PEER_INFO)) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot that a salvage may close under its reader.
  *
- * @param explain replaces the error of a closed snapshot with one that tells why
+ * @param explain replaces the error of a closed snapshot with one that gives the reason
  */
 record GuardedSnapshot(Snapshot snapshot, UnaryOperator<IbidException> explain) implements Snapshot {
 

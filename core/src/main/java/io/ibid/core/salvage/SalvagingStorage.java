@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 
 /**
  * The storage of a device, which has no operator. It salvages its files when it is opened, and again whenever its
- * database asks for that. Only {@code store/corrupt} starts a salvage, so a newer format or a failed read is never
- * taken for damage.
+ * database requests that. Only {@code store/corrupt} starts a salvage, so a newer format or a failed read is never
+ * mistaken for damage.
  *
  * <p>Confinement as in {@link Storage}. A salvage closes all snapshots, whose reads then fail with
  * {@link SalvageInterruption}.
@@ -50,7 +50,7 @@ public final class SalvagingStorage implements Storage {
     private volatile boolean isClosed;
     private final AtomicLong earlierSyncs = new AtomicLong();
 
-    /** When {@link KeptFiles} are next looked after. */
+    /** When the {@link KeptFiles} are next checked for expiry. */
     private volatile long nextExpiryMs = Long.MIN_VALUE;
 
     private SalvagingStorage(StoreFiles files, StoreSalvage.Surroundings surroundings) {
@@ -102,8 +102,8 @@ public final class SalvagingStorage implements Storage {
     }
 
     /**
-     * Closes the storage with all its snapshots, salvages it, and opens it again. Holder of the write lock, while no
-     * sync is in flight.
+     * Closes the storage with all its snapshots, salvages it, and opens it again. Requires the write lock, and that no
+     * fsync is in flight.
      *
      * @param leastCommit the least commit at which a rebuilt store continues
      * @throws IbidException if the salvage has failed. The storage is then {@linkplain #isOpen open} as before, if that
@@ -148,8 +148,8 @@ public final class SalvagingStorage implements Storage {
     }
 
     /**
-     * Opens a database on this storage. If that meets damage which the opening of the storage has not, salvages and
-     * tries once more.
+     * Opens a database on this storage. If that meets damage that opening the storage did not find, salvages and tries
+     * once more.
      *
      * @param durable this storage, or its cache
      * @param opening leaves no task behind when it fails
@@ -197,7 +197,7 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
-    /** Opens the files, finishes a salvage that has begun, and reads what opening a database reads. */
+    /** Opens the files, finishes a salvage that has begun, and decodes the tables that opening a database reads. */
     private Storage openFinished(long leastCommit, boolean verifies) {
         Storage storage = files.open();
         try {
@@ -244,7 +244,7 @@ public final class SalvagingStorage implements Storage {
         return storage;
     }
 
-    /** A device's errors name no command of an operator. */
+    /** Rewords an error for a device, whose errors must not name an operator's command. */
     private IbidException explain(IbidException failure) {
         if (failure instanceof DamagedFileException) {
             return new DamagedFileException(
@@ -320,7 +320,7 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
-    /** Maintains the files beside the store. A failure costs no write, and the next fsync tries again. */
+    /** Updates the spare names and expires the kept files. A failure loses no write, and the next fsync retries. */
     private void tidy(Storage storage) {
         try {
             long nowMs = surroundings.clock().wallMs();

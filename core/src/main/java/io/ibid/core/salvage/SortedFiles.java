@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 /**
  * A store of sorted files, which is repaired in place.
  *
- * @param options is asked for each opening and each repair
- * @param onOpened gets each storage that is opened
+ * @param options is called for each opening and each repair
+ * @param onOpened receives each storage that is opened
  */
 public record SortedFiles(
         Folder folder, StoreCipher cipher, Supplier<StoreOptions> options, Consumer<SortedStorage> onOpened)

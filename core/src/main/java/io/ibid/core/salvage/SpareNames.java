@@ -93,7 +93,7 @@ public final class SpareNames {
         return users;
     }
 
-    /** The entries of the file; none if it is absent or damaged. */
+    /** Returns the entries of the file, or none if it is absent or damaged. */
     public static List<Batch.Put> read(Folder folder, StoreCipher cipher) throws IOException {
         List<Batch.Put> entries = new ArrayList<>();
         for (ByteReader in = new ByteReader(readBlock(folder, cipher)); in.remaining() > 0; ) {

@@ -6,7 +6,9 @@ import io.ibid.core.storage.file.StoreCipher;
 
 /** The files of a device's store, as a platform keeps them. {@link SortedFiles} is the usual kind. */
 public interface StoreFiles {
-    /** Where the store's files lie, beside which a salvage keeps its own. It is asked for again after each salvage. */
+    /**
+     * Returns the folder of the store's files, in which a salvage also keeps its own. Called again after each salvage.
+     */
     Folder folder();
 
     StoreCipher cipher();

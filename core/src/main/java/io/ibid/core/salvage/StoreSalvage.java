@@ -26,14 +26,17 @@ import java.util.List;
  * store carries the report over a crash. Confined to one thread.
  */
 public final class StoreSalvage {
-    /** What a salvage needs besides the store. */
+    /** The dependencies of a salvage, other than the store. */
     public record Surroundings(StoreIdentity identity, Blobs blobs, Clock clock, Randomness randomness) {}
 
-    /** Who has asked for the salvage. */
+    /** The trigger of a salvage. */
     public enum Mode {
-        /** Nobody. The tables are rebuilt only if entries were lost, and the files of attachments are not read. */
+        /**
+         * A device has found damage by itself. The tables are rebuilt only if entries were lost, and the files of
+         * attachments are not read.
+         */
         UNASKED,
-        /** An operator, or an entry that cannot be decoded. */
+        /** An operator has requested the salvage, or an entry cannot be decoded. */
         THOROUGH
     }
 
@@ -47,7 +50,7 @@ public final class StoreSalvage {
     private long leastCommit;
     private long documents;
 
-    /** @param spareEntries what {@link SpareNames} has kept of the store */
+    /** @param spareEntries the entries that {@link SpareNames} has kept */
     public StoreSalvage(Surroundings surroundings, Mode mode, List<Batch.Put> spareEntries, SalvageReport report) {
         this.surroundings = surroundings;
         this.mode = mode;
@@ -55,7 +58,10 @@ public final class StoreSalvage {
         this.report = report;
     }
 
-    /** A running database has shown commits that the salvaged store must not give again. */
+    /**
+     * Sets the least commit at which the store continues. A running database has shown commit numbers that the salvaged
+     * store must not reuse.
+     */
     void continueFrom(long commit) {
         leastCommit = commit;
     }
@@ -64,12 +70,15 @@ public final class StoreSalvage {
         return damage;
     }
 
-    /** How many documents a rebuilt store has. */
+    /** Returns the number of documents in the rebuilt store. */
     public long documents() {
         return documents;
     }
 
-    /** Its key is random, so that it hides no mark of an earlier salvage that a crash has interrupted. */
+    /**
+     * Returns the batch that stores the damage report. Its key is random, so that it overwrites no mark of an earlier
+     * salvage that a crash has interrupted.
+     */
     public Batch mark() {
         Batch batch = new Batch();
         if (!damage.sentences().isEmpty()) {

@@ -1,7 +1,7 @@
 /**
- * Repairs a damaged store. {@link io.ibid.core.salvage.StoreSalvage} is the rule, for devices and for
+ * Repairs a damaged store. {@link io.ibid.core.salvage.StoreSalvage} performs a salvage, for devices and for
  * {@code ibid check --salvage}. A device opens its store through {@link io.ibid.core.salvage.SalvagingStorage}, which
- * applies that rule unasked. See docs/internals/salvage.md.
+ * salvages it automatically. See docs/internals/salvage.md.
  */
 @NullMarked
 package io.ibid.core.salvage;

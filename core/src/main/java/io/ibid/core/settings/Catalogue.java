@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All parameters. What each is for stands in docs/reference/settings.md. */
+/** All parameters. docs/reference/settings.md describes each. */
 public final class Catalogue {
     private static final TreeMap<String, Parameter<?>> BY_NAME = new TreeMap<>();
 
@@ -155,7 +155,8 @@ public final class Catalogue {
             whole("rotating_log_file_max_files_on_disk", 1, 15, AT_ONCE);
 
     static {
-        // Parts of Ditto that Ibid does not have; programs set these, and they must not fail for it.
+        // These parameters control parts of Ditto that Ibid does not have. Programs set them, and must not fail because
+        // of that.
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);
         flag("disable_replication_gc_on_evict", false, NONE);
@@ -182,7 +183,7 @@ public final class Catalogue {
         return added(name, Whole.from(min), Value.of(standard), effect);
     }
 
-    /** All of them, sorted by name. */
+    /** Returns all parameters, sorted by name. */
     public static Collection<Parameter<?>> all() {
         return BY_NAME.values();
     }
@@ -191,7 +192,7 @@ public final class Catalogue {
         return BY_NAME.keySet();
     }
 
-    /** The parameter of that name in lower case, null when there is none. */
+    /** Returns the parameter of this lower-case name, or null if there is none. */
     static @Nullable Parameter<?> find(String name) {
         return BY_NAME.get(name);
     }

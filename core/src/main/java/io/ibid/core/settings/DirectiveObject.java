@@ -8,7 +8,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects of directives that statements can be planned with: a wrong one would make every statement fail from then on.
+ * The domain of objects with valid planner directives. They are checked here, because an invalid one would make every
+ * later statement fail.
  */
 enum DirectiveObject implements Domain<Value> {
     ONLY;
@@ -31,7 +32,7 @@ enum DirectiveObject implements Domain<Value> {
         return accepted;
     }
 
-    /** Statements say the same again and again, but who has made the mistake may not read them. */
+    /** Each statement repeats this warning, but the person who has set the parameter may not see those. */
     @Override
     public @Nullable String warning(Value accepted) {
         return accepted instanceof Value.Struct directives

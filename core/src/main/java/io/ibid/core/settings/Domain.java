@@ -10,34 +10,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values that a parameter takes. Immutable.
  *
- * @param <T> what readers get
+ * @param <T> the type that readers get
  */
 public interface Domain<T> {
 
     /**
-     * The value in the form in which it is kept and shown.
+     * Validates a value, and returns it in the form in which it is kept and shown.
      *
-     * @throws IbidException {@code query/evaluation} naming the parameter when it is not of this domain
+     * @throws IbidException {@code query/evaluation}, naming the parameter, if the value is not in this domain
      */
     Value accept(String parameter, Value given);
 
-    /** What readers get for a value that was accepted. */
+    /** Converts an accepted value to the type that readers get. */
     T read(Value accepted);
 
-    /** What is probably wrong with a value that was accepted; null: nothing. */
+    /** Returns a warning about an accepted value that is probably a mistake, or null. */
     default @Nullable String warning(Value accepted) {
         return null;
     }
 
-    /** How the documentation and messages call these values. */
+    /** Returns the description of these values, for the documentation and for messages. */
     String text();
 
-    /** The refusal of a value. */
+    /** Returns the error that rejects a value. */
     default IbidException refusal(String parameter, Value given) {
         return new IbidException(ErrorCode.QUERY_EVALUATION, parameter + " takes " + text() + ", not " + shown(given));
     }
 
-    /** A value for a message. */
+    /** Formats a value for a message. */
     static String shown(Value value) {
         String json = value instanceof Value.Missing ? "MISSING" : Json.write(value);
         return json.length() <= 80 ? json : json.substring(0, json.offsetByCodePoints(0, 76)) + "...";
@@ -89,7 +89,7 @@ public interface Domain<T> {
         }
     }
 
-    /** Integers; a float that is one is taken for it. */
+    /** Integers. A float with an integral value is converted. */
     record Whole(long min, long max) implements Domain<Long> {
         /** The greatest integer that every JSON reader keeps. */
         static final long MAX = 1L << 53;

@@ -1,14 +1,14 @@
 package io.ibid.core.settings;
 
-/** When a parameter that was set takes effect. */
+/** When a change of a parameter takes effect. */
 public enum Effect {
-    /** For whatever begins from then on. */
+    /** For all operations that begin afterwards. */
     AT_ONCE,
-    /**
-     * At the next start, so only the environment or the configuration can set it; ALTER SYSTEM leaves what is in force
-     * and warns.
-     */
+    /** At the next start, so only the environment or the configuration can set it; ALTER SYSTEM only warns. */
     AT_START,
-    /** Never: known so that programs written for others continue, kept and shown; setting it warns. */
+    /**
+     * Never. The parameter exists so that programs written for Ditto keep working. Its value is kept and shown, and
+     * setting it warns.
+     */
     NONE
 }

@@ -8,15 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which requests are kept in {@code system:request_history}, {@code dql_request_history_qualifiers}. A request is kept
- * when it meets one of the conditions that are set; without any nothing is kept.
+ * The value of {@code dql_request_history_qualifiers}, which selects the requests to keep in
+ * {@code system:request_history}. A request is kept if it meets one of the conditions that are set. Without conditions,
+ * none is kept.
  *
- * @param thresholdMs those that took at least so long; negative: not a condition
- * @param error those that failed
+ * @param thresholdMs keeps requests that took at least this long; a negative value disables the condition
+ * @param error keeps requests that failed
  */
 public record HistoryQualifiers(long thresholdMs, boolean error) {
 
-    /** The condition that a request meets, null for none. */
+    /** Returns the condition that a request meets, or null if it meets none. */
     public @Nullable String qualifier(long elapsedMs, boolean failed) {
         if (error && failed) {
             return ERROR;

@@ -20,7 +20,7 @@ public record ListedPeer(String address, boolean isForced) {
     private static final Value FORCE = Value.of("force");
     private static final List<Value> TYPES = List.of(FORCE, Value.of("candidate"), Value.MISSING);
 
-    /** Null if the entry is invalid. */
+    /** Returns null if the entry is invalid. */
     private static @Nullable ListedPeer parse(Value entry) {
         if (!(entry instanceof Value.Struct fields && fields.get("address") instanceof Value.Text(String address))) {
             return null;

@@ -8,21 +8,21 @@ import java.util.Locale;
  *
  * @param name in lower case
  * @param domain the values that it takes
- * @param standard its value on a peer unless another is given
- * @param serverStandard the same on a server
- * @param <T> what its readers get
+ * @param standard its default on a peer
+ * @param serverStandard its default on a server
+ * @param <T> the type that its readers get
  */
 public record Parameter<T>(String name, Domain<T> domain, Value standard, Value serverStandard, Effect effect) {
 
-    /** What the names of all variables begin with. */
+    /** The prefix of all environment variables for parameters. */
     static final String VARIABLE_PREFIX = "DITTO_";
 
-    /** The name of its variable in the environment. */
+    /** Returns the name of the parameter's environment variable. */
     public String variable() {
         return VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT);
     }
 
-    /** The values that it takes, in words. */
+    /** Returns a description of the values that the parameter takes. */
     public String values() {
         return domain.text();
     }

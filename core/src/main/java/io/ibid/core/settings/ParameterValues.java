@@ -6,10 +6,10 @@ import java.util.TreeMap;
 /** The values of all parameters at one moment. Immutable. */
 public final class ParameterValues {
     private final TreeMap<String, Value> shown;
-    /** What readers get, so that a read converts nothing. */
+    /** The converted values, so that a read converts nothing. */
     private final TreeMap<String, Object> read = new TreeMap<>();
 
-    /** Takes over the map; every value must be one that its parameter's domain gave. */
+    /** Takes ownership of the map. Each value must have been accepted by its parameter's domain. */
     ParameterValues(TreeMap<String, Value> shown) {
         this.shown = shown;
         for (Parameter<?> parameter : Catalogue.all()) {
@@ -23,7 +23,7 @@ public final class ParameterValues {
         return new ParameterValues(changed);
     }
 
-    /** The value as statements show it. */
+    /** Returns the value as statements show it. */
     Value shown(String name) {
         Value value = shown.get(name);
         if (value == null) {
@@ -32,7 +32,7 @@ public final class ParameterValues {
         return value;
     }
 
-    /** The value of one parameter. */
+    /** Returns the value of one parameter. */
     public <T> T get(Parameter<T> parameter) {
         @SuppressWarnings("unchecked") // put there by the parameter's own domain
         T value = (T) read.get(parameter.name());

@@ -17,25 +17,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of one open database. Any thread: what is in force is one immutable object, replaced as a whole, so a
- * reader that takes {@link #current} once sees no half of a change.
+ * The parameters of one open database. Thread-safe: the present values are one immutable object that is replaced as a
+ * whole, so a reader that calls {@link #current} once never sees half of a change.
  */
 public final class Parameters implements Settings {
     private final boolean server;
     private final ParameterValues initial;
     private final AtomicReference<ParameterValues> current;
 
-    /** The parameters of a database whose configuration sets none. */
+    /** Creates the parameters of a database whose configuration sets none. */
     public Parameters(boolean server, Map<String, String> environment) {
         this(server, environment, Value.Struct.EMPTY);
     }
 
     /**
-     * The parameters at the start of a database.
+     * Creates the parameters at the start of a database.
      *
-     * @param server whether the standard values of a server count
+     * @param server whether a server's defaults apply
      * @param environment the environment's variables; those named {@code DITTO_} and a parameter in capitals are read,
-     *     as JSON where they are JSON, else as text
+     *     as JSON where they are JSON, and otherwise as strings
      * @param configured values by parameter name, in any case; they win over the environment
      * @throws IbidException {@code validation/invalid} naming the variable or parameter, for an unknown name or an
      *     invalid value
@@ -74,7 +74,9 @@ public final class Parameters implements Settings {
         return values;
     }
 
-    /** The warnings that ALTER SYSTEM would give for these values; throws what the constructor throws for them. */
+    /**
+     * Returns the warnings that ALTER SYSTEM would give for these values. Throws the same errors as the constructor.
+     */
     public static List<String> warnings(Value.Struct configured) {
         return fromConfiguration(configured).entrySet().stream()
                 .map(entry -> warning(known(entry.getKey()), entry.getValue()))
@@ -107,12 +109,15 @@ public final class Parameters implements Settings {
         }
     }
 
-    /** What is in force. The same object as long as nothing changes. */
+    /** Returns the present values. This is the same object as long as nothing changes. */
     public ParameterValues current() {
         return Objects.requireNonNull(current.get());
     }
 
-    /** Whether {@link #set} would put the value into force, rather than only warn. Throws what it would throw. */
+    /**
+     * Whether {@link #set} would put the value into force, rather than only warn. Throws the same errors as that
+     * method.
+     */
     public static boolean isSettable(String name, Value value) {
         Parameter<?> parameter = known(name);
         parameter.domain().accept(name, value);
@@ -166,7 +171,7 @@ public final class Parameters implements Settings {
         return all;
     }
 
-    /** The parameters whose value is not the standard one, with their values. */
+    /** Returns the parameters whose value differs from the default, with their values. */
     public List<Setting> notStandard() {
         List<Setting> changed = new ArrayList<>();
         for (Parameter<?> parameter : Catalogue.all()) {

@@ -2,15 +2,18 @@ package io.ibid.core.settings;
 
 import org.jspecify.annotations.Nullable;
 
-/** To whom this device sends the documents of a collection. Says nothing about what it takes from others. */
+/**
+ * The remote peers to which this device sends a collection's documents. A scope does not restrict what the device
+ * receives.
+ */
 public enum SyncScope {
-    /** To everybody: the scope of a collection that none was set for. */
+    /** To all peers. This is the default. */
     ALL_PEERS("AllPeers"),
     /** To servers only. */
     BIG_PEER_ONLY("BigPeerOnly"),
-    /** To everybody but servers. */
+    /** To all peers except servers. */
     SMALL_PEERS_ONLY("SmallPeersOnly"),
-    /** To nobody. */
+    /** To no peer. */
     LOCAL_PEER_ONLY("LocalPeerOnly");
 
     private final String text;
@@ -19,7 +22,7 @@ public enum SyncScope {
         this.text = text;
     }
 
-    /** How statements write it. */
+    /** Returns the scope's name in statements. */
     public String text() {
         return text;
     }
@@ -34,7 +37,7 @@ public enum SyncScope {
         };
     }
 
-    /** The scope of that name, in any case; null when there is none. */
+    /** Returns the scope of this name, in any case, or null if there is none. */
     static @Nullable SyncScope of(String text) {
         for (SyncScope scope : values()) {
             if (scope.text.equalsIgnoreCase(text)) {

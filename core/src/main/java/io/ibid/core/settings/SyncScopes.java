@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The scopes of the collections, {@code user_collection_sync_scopes}. Immutable.
  *
- * @param byCollection those that were set, by the name of the collection
+ * @param byCollection the scopes that were set, by collection name
  */
 public record SyncScopes(SortedMap<String, SyncScope> byCollection) {
 
@@ -24,7 +24,9 @@ public record SyncScopes(SortedMap<String, SyncScope> byCollection) {
         byCollection = Collections.unmodifiableSortedMap(new TreeMap<>(byCollection));
     }
 
-    /** The scope of a collection, {@link SyncScope#ALL_PEERS} when none was set. Support bundles always stay local. */
+    /**
+     * Returns a collection's scope, which defaults to {@link SyncScope#ALL_PEERS}. Support bundles always stay local.
+     */
     public SyncScope of(String collection) {
         return collection.equals(SUPPORT_BUNDLES)
                 ? SyncScope.LOCAL_PEER_ONLY

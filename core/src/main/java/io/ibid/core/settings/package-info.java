@@ -1,11 +1,11 @@
 /**
- * The system parameters of one database: what there is, which values each takes, what is in force. Statements change
- * them (ALTER SYSTEM), the environment sets them at the start; the parts of a database read them,
- * {@link io.ibid.core.settings.Parameters#current} at a time, and are told of changes by whoever runs the statement.
- * Nothing is stored: a database that is opened again starts anew.
+ * The system parameters of one database: their names, their valid values and their present values. The environment sets
+ * them at the start, and ALTER SYSTEM changes them. The parts of a database read them through
+ * {@link io.ibid.core.settings.Parameters#current}, and the code that runs the statement notifies these parts of a
+ * change. Nothing is stored, so a reopened database starts from its initial values.
  *
- * <p>Each parameter is a constant of {@link io.ibid.core.settings.Catalogue}, and a line in docs/reference/settings.md;
- * a test holds the two together.
+ * <p>Each parameter is a constant of {@link io.ibid.core.settings.Catalogue} and a line in docs/reference/settings.md.
+ * A test checks that the two agree.
  */
 @NullMarked
 package io.ibid.core.settings;

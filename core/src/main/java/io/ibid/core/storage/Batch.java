@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An ordered list of puts and removals that is applied whole or not at all. Owns the arrays it is given. One thread.
+ * An ordered list of puts and removals that is applied whole or not at all. Owns the arrays it is given. Confined to
+ * one thread.
  */
 public final class Batch {
 
@@ -21,18 +22,18 @@ public final class Batch {
     public record Remove(byte[] key) implements Operation {}
 
     /**
-     * Removes a key, without a trail that a later seek must step over. The caller promises that all its life the key is
-     * put only while it is absent, and removed only by this operation and only while it is present.
+     * Removes a key without leaving a tombstone that later seeks must step over. The caller promises that this key is
+     * always put only while it is absent, and removed only by this operation and only while it is present.
      *
-     * <p>It is RocksDB's SingleDelete, which meets its one put in a compaction and vanishes with it. When the promise
-     * is broken, an older value may come back to life: after {@code put put}, and likewise after
-     * {@code put remove put}. The storage in memory asserts what it can see of the promise, the one of the simulation
-     * all of it.
+     * <p>This is RocksDB's SingleDelete, which meets its one put in a compaction and vanishes with it. If the promise
+     * is broken, an older value may reappear: after {@code put put}, and likewise after {@code put remove put}.
+     * {@link MemoryStorage} asserts the part of the promise that it can see, and the simulation's storage asserts all
+     * of it.
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record RemoveOnce(byte[] key) implements Operation {}
 
-    /** About what an operation takes in memory besides its key and value. */
+    /** The approximate heap size of an operation, without its key and value. */
     private static final int OPERATION_BYTES = 64;
 
     private List<Operation> operations = new ArrayList<>();
@@ -65,7 +66,7 @@ public final class Batch {
         }
     }
 
-    /** Gives the operations away and is empty then. */
+    /** Returns the operations, and empties the batch. */
     public List<Operation> take() {
         List<Operation> taken = operations;
         operations = new ArrayList<>();
@@ -73,12 +74,12 @@ public final class Batch {
         return taken;
     }
 
-    /** Keys and values together, without the backend's overhead. */
+    /** Returns the total size of the keys and values. */
     public long bytes() {
         return bytes;
     }
 
-    /** About how many bytes of memory it takes. */
+    /** Returns the approximate heap size in bytes. */
     public long weight() {
         return bytes + (long) OPERATION_BYTES * operations.size();
     }

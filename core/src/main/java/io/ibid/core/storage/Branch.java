@@ -5,10 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subtrees in the order of their keys.
+ * An inner node of a {@link Tree}, with its subtrees in key order.
  *
- * @param bounds one between each two children: at most the least key behind it, and greater than all before it
- * @param sizes the entries of each child, so that nobody has to look at all of them
+ * @param bounds one between each two children. It is greater than all keys before it, and at most the least key after
+ *     it
+ * @param sizes the number of entries in each child, so that counting need not visit them
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Branch(byte[][] bounds, Node[] children, int[] sizes, int size) implements Node {
@@ -35,13 +36,13 @@ record Branch(byte[][] bounds, Node[] children, int[] sizes, int size) implement
         return children[place];
     }
 
-    /** In which child the key is, if it is anywhere. */
+    /** Returns the index of the child that may have the key. */
     int place(byte[] key) {
         int at = SortedArrays.find(bounds, key);
         return at < 0 ? -1 - at : at + 1;
     }
 
-    /** In which child the greatest key is that is less than this one, if it is in none before. */
+    /** Returns the index of the last child that may have a key less than this one. */
     int placeBelow(byte[] key) {
         return SortedArrays.ceiling(bounds, key);
     }
@@ -116,7 +117,7 @@ record Branch(byte[][] bounds, Node[] children, int[] sizes, int size) implement
                 SortedArrays.removed(bounds, bound), SortedArrays.removed(children, place), rest, size - sizes[place]);
     }
 
-    /** With a child and its next sibling as one. */
+    /** Returns this branch with a child and its next sibling joined. */
     private Branch joinedAt(int place) {
         Node joined = children[place].joined(bounds[place], children[place + 1]);
         return without(place + 1, place).with(place, joined);

@@ -11,13 +11,13 @@ import java.util.List;
  */
 public interface BulkWrite extends AutoCloseable {
 
-    /** Whether {@link #add} takes this operation. Every bulk write takes puts and plain removals. */
+    /** Whether {@link #add} accepts this operation. Every bulk write accepts puts and plain removals. */
     default boolean accepts(Batch.Operation operation) {
         return true;
     }
 
     /**
-     * Adds operations behind the earlier ones. No snapshot sees them yet. If this throws, only {@link #close} may
+     * Adds operations after the earlier ones. No snapshot sees them yet. If this throws, only {@link #close} may
      * follow.
      */
     void add(Batch batch);
@@ -29,7 +29,7 @@ public interface BulkWrite extends AutoCloseable {
     @Override
     void close();
 
-    /** The last operation on each key, in the order of the keys. */
+    /** Returns the last operation on each key, in key order. */
     static List<Batch.Operation> sorted(Batch batch) {
         List<Batch.Operation> operations = new ArrayList<>(batch.operations());
         operations.sort((a, b) -> Arrays.compareUnsigned(a.key(), b.key())); // stable

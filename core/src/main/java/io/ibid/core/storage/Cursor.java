@@ -3,12 +3,12 @@ package io.ibid.core.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a key range. {@link #next} first, then {@link #key} and {@link #value}. One thread. Must be closed before its
- * snapshot.
+ * Scans a key range. Call {@link #next} first, and then {@link #key} and {@link #value}. Confined to one thread. Must
+ * be closed before its snapshot.
  */
 public interface Cursor extends AutoCloseable {
 
-    /** Moves to the next entry; false at the end. */
+    /** Moves to the next entry. Returns false at the end. */
     boolean next();
 
     /** Moves to the next entry and returns its key; null at the end. */
@@ -16,26 +16,29 @@ public interface Cursor extends AutoCloseable {
         return next() ? key() : null;
     }
 
-    /** The current key. The array is the caller's. */
+    /** Returns the current key, in an array that the caller owns. */
     byte[] key();
 
-    /** The current value. The array is the caller's. */
+    /** Returns the current value, in an array that the caller owns. */
     byte[] value();
 
     /**
-     * Copies the current value to the beginning of an array, or as much of it as there is space for: for those who look
-     * at many values and keep few.
+     * Copies as much of the current value as fits to the beginning of an array. This saves allocations for callers that
+     * examine many values and keep few.
      *
-     * @return how long the value is
+     * @return the value's full length
      */
     int value(byte[] target);
 
     /**
-     * Moves so that the next {@link #next} gives the first entry at or beyond {@code key} in the cursor's direction.
+     * Moves so that the next {@link #next} reaches the first entry at or beyond {@code key} in the cursor's direction.
      */
     void seek(byte[] key);
 
-    /** Moves to the next entry and copies its value as {@link #value(byte[])} does; negative at the end. */
+    /**
+     * Moves to the next entry and copies its value as {@link #value(byte[])} does. Returns a negative number at the
+     * end.
+     */
     default int nextValue(byte[] target) {
         return next() ? value(target) : -1;
     }

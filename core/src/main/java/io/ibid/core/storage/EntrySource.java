@@ -17,12 +17,12 @@ public interface EntrySource {
      */
     byte @Nullable [] seek(byte @Nullable [] bound);
 
-    /** Moves on from an entry, and returns the next key or null. */
+    /** Moves to the next entry, and returns its key or null. */
     byte @Nullable [] next();
 
     boolean isTombstone();
 
-    /** An array that contains the value, until the next move. */
+    /** Returns an array that contains the value. It is valid until the next move. */
     byte[] valueArray();
 
     int valueOffset();

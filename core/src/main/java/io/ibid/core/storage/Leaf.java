@@ -5,10 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries in the order of their keys.
+ * A leaf of a {@link Tree}, with its entries in key order.
  *
- * @param overwritten a bit for each entry: the key was put again while present, so that it may no longer be removed by
- *     {@link Batch.RemoveOnce}
+ * @param overwritten a bit for each entry, set if the key was put again while present, so that it may no longer be
+ *     removed by {@link Batch.RemoveOnce}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Leaf(byte[][] keys, byte[][] values, int overwritten) implements Node {
@@ -27,12 +27,12 @@ record Leaf(byte[][] keys, byte[][] values, int overwritten) implements Node {
         return keys.length;
     }
 
-    /** Where the key is; when it is absent, {@code -1 -} where it would be. */
+    /** Returns the key's index, or {@code -(insertion point) - 1} if it is absent. */
     int find(byte[] key) {
         return SortedArrays.find(keys, key);
     }
 
-    /** The place of the first entry whose key is not less. */
+    /** Returns the index of the first key that is not less than this one. */
     int ceiling(byte[] key) {
         return SortedArrays.ceiling(keys, key);
     }

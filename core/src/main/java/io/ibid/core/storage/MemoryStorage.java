@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage in memory: for databases that need not survive their process, and for the simulation.
+ * A storage in memory, for databases that need not survive their process, and for the simulation.
  *
- * <p>The content is one reference to an immutable {@link Tree}; a batch builds the next tree and swaps the reference, a
- * snapshot keeps it. So snapshots cost nothing, a batch that fails half way leaves no trace, and readers never wait.
- * {@link #sync} only counts: memory is as durable as it gets. Confinement as in {@link Storage}.
+ * <p>The data is one reference to an immutable {@link Tree}. A batch builds the next tree and swaps the reference, and
+ * a snapshot keeps the old one. So snapshots cost nothing, a batch that fails halfway leaves no trace, and readers
+ * never wait. {@link #sync} only counts its calls. The rules for threads are those of {@link Storage}.
  */
 public final class MemoryStorage implements Storage {
 
@@ -26,7 +26,7 @@ public final class MemoryStorage implements Storage {
 
     private final AtomicLong syncs = new AtomicLong();
 
-    /** An empty storage. */
+    /** Creates an empty storage. */
     public MemoryStorage() {
         this(null);
     }
@@ -36,14 +36,14 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * An independent, open storage with the content of this one. Takes no time and no memory: the content is shared
-     * until it changes.
+     * Returns an independent, open storage with the same data. This takes no time and no memory, because the data is
+     * shared until it changes.
      */
     public MemoryStorage fork() {
         return new MemoryStorage(root);
     }
 
-    /** How many keys there are. */
+    /** Returns the number of keys. */
     public int size() {
         return Tree.size(root);
     }
@@ -70,7 +70,8 @@ public final class MemoryStorage implements Storage {
     }
 
     /**
-     * RocksDB may bring an older value of the key back to life when the promise is broken; here it is caught at once.
+     * Removes a key, and asserts the promise of {@link Batch.RemoveOnce}. RocksDB would silently bring back an older
+     * value instead.
      */
     private static @Nullable Node removeOnce(@Nullable Node root, byte[] key) {
         Leaf leaf = Tree.leaf(root, key);
@@ -117,7 +118,7 @@ public final class MemoryStorage implements Storage {
         }
     }
 
-    /** One version of the tree. Immutable but for being closed. */
+    /** One version of the tree. Immutable, except that it can be closed. */
     private final class TreeSnapshot implements Snapshot {
         private final @Nullable Node root;
         private final AtomicBoolean closed = new AtomicBoolean();

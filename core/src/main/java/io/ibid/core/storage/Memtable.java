@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class Memtable {
     public static final Memtable EMPTY = new Memtable(null, 0, 0);
 
-    /** What a lookup returns for a removed key, told from an empty value by its identity. */
+    /** The result of a lookup for a removed key. Its identity distinguishes it from an empty value. */
     @SuppressWarnings("MutablePublicArray") // it is empty
     public static final byte[] TOMBSTONE = new byte[0];
 
@@ -20,7 +20,7 @@ public final class Memtable {
         this.weight = weight;
     }
 
-    /** This memtable with the batch on top. Shares the batch's arrays. */
+    /** Returns this memtable with the batch applied. Shares the batch's arrays. */
     public Memtable with(Batch batch) {
         Tree.Node next = root;
         for (Batch.Operation operation : batch.operations()) {
@@ -42,7 +42,7 @@ public final class Memtable {
         return leaf != null && at >= 0 && !leaf.isOverwritten(at) && leaf.values()[at] != TOMBSTONE;
     }
 
-    /** A copy of the value, {@link #TOMBSTONE}, or null if the key was not written. */
+    /** Returns a copy of the value, {@link #TOMBSTONE}, or null if the key was not written. */
     public byte @Nullable [] get(byte[] key) {
         Leaf leaf = Tree.leaf(root, key);
         int at = leaf == null ? -1 : leaf.find(key);
@@ -53,17 +53,17 @@ public final class Memtable {
         return value == TOMBSTONE ? value : value.clone();
     }
 
-    /** How many entries have a smaller key. */
+    /** Returns the number of entries with a smaller key. */
     public int rank(byte[] key) {
         return Tree.below(root, key);
     }
 
-    /** The sum of {@link Batch#bytes} over all batches. */
+    /** Returns the sum of {@link Batch#bytes} over all batches. */
     public long bytes() {
         return bytes;
     }
 
-    /** The sum of {@link Batch#weight} over all batches. */
+    /** Returns the sum of {@link Batch#weight} over all batches. */
     public long weight() {
         return weight;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Overlay {
     public static final Overlay EMPTY = new Overlay(null);
 
-    /** The value of a removed key, told from an empty value by its identity. */
+    /** The value of a removed key. Its identity distinguishes it from an empty value. */
     static final byte[] REMOVED = new byte[0];
 
     private final @Nullable Node root;
@@ -20,7 +20,7 @@ public final class Overlay {
         this.root = root;
     }
 
-    /** This overlay with the batch on top. Shares the batch's arrays. */
+    /** Returns this overlay with the batch applied. Shares the batch's arrays. */
     public Overlay with(Batch batch) {
         Node next = root;
         for (Batch.Operation operation : batch.operations()) {
@@ -29,12 +29,16 @@ public final class Overlay {
         return new Overlay(next);
     }
 
-    /** @param base holds none, all or the first of this overlay's batches, and no later one; closed with the result */
+    /**
+     * Returns a snapshot of this overlay on top of a base.
+     *
+     * @param base may already hold any prefix of this overlay's batches, but no later batch; closed with the result
+     */
     public Snapshot over(Snapshot base) {
         return root == null ? base : new View(root, base, true);
     }
 
-    /** As {@link #over}, but the base stays the caller's. */
+    /** As {@link #over}, but the caller keeps ownership of the base. */
     public Snapshot overShared(Snapshot base) {
         return new View(root, base, false);
     }

@@ -3,14 +3,14 @@ package io.ibid.core.storage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Merges the entries of an {@link Overlay} with those below it, which they replace or hide. One thread. */
+/** Merges the entries of an {@link Overlay} with those below it, which they replace or hide. Confined to one thread. */
 final class OverlayCursor implements Cursor {
 
-    /** Where one of the two cursors stands. */
+    /** The state of one of the two cursors. */
     private enum Side {
-        /** It must move before its entry is compared. */
+        /** The cursor must move before its entry is compared. */
         CONSUMED,
-        /** On an entry that has not been reported. */
+        /** The cursor is on an entry that has not been returned yet. */
         AHEAD,
         END
     }
@@ -20,7 +20,7 @@ final class OverlayCursor implements Cursor {
     private final boolean reverse;
     private Side aboveSide = Side.CONSUMED;
     private Side belowSide = Side.CONSUMED;
-    /** The cursor that stands on the current entry. */
+    /** The cursor that is on the current entry. */
     private @Nullable Cursor current;
 
     OverlayCursor(TreeCursor above, Cursor below, boolean reverse) {
@@ -60,7 +60,7 @@ final class OverlayCursor implements Cursor {
         return cursor.next() ? Side.AHEAD : Side.END;
     }
 
-    /** Negative if the overlay's entry comes first, positive if the other one does. */
+    /** Returns a negative number if the overlay's entry comes first, and a positive one if the other entry does. */
     private int order() {
         if (aboveSide == Side.END) {
             return 1;

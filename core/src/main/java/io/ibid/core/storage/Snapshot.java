@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable view of a storage. May be read by several threads at once; each cursor by one. */
+/** An immutable view of a storage. Several threads may read it at once, but each cursor is confined to one. */
 public interface Snapshot extends AutoCloseable {
 
-    /** The value, or null. The array is the caller's. */
+    /** Returns the value, in an array that the caller owns, or null. */
     byte @Nullable [] get(byte[] key);
 
     /**
-     * The values of several keys, in their order, null for what is absent. Backends may be faster here than one by one.
+     * Returns the values of several keys in their order, with null for each absent key. A backend may do this faster
+     * than single lookups.
      */
     default List<byte @Nullable []> getAll(List<byte[]> keys) {
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
@@ -22,21 +23,22 @@ public interface Snapshot extends AutoCloseable {
     }
 
     /**
-     * A cursor over {@code from <= key < to}, before its first entry; {@code to} null = to the end of the key space.
+     * Opens a cursor over {@code from <= key < to}, positioned before its first entry. A null {@code to} means the end
+     * of the key space.
      *
-     * @param reverse true: from the greatest key down
+     * @param reverse whether to scan from the greatest key down
      */
     Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse);
 
     /**
-     * Roughly how much lies in {@code from <= key < to}, for choosing between ranges: in a unit of the backend's own,
-     * so that it can only be compared with other ranges of the same snapshot. A few looks, however much it is.
+     * Estimates the size of {@code from <= key < to}, for choosing between ranges. The unit is the backend's own, so
+     * results are comparable only within one snapshot. This takes a few reads, whatever the range's size.
      */
     long weight(byte[] from, byte[] to);
 
     /**
-     * Tells that only readers which can start again still hold this snapshot. The storage may then give it up when old
-     * snapshots keep too much, and its reads throw {@link SnapshotExpiredException}.
+     * Declares that all remaining holders of this snapshot can start again on a newer one. The storage may then expire
+     * it when old snapshots keep too much, and its reads throw {@link SnapshotExpiredException}.
      */
     default void allowExpiry() {}
 

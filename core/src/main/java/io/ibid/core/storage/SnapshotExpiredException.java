@@ -4,7 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
 /**
- * The storage has given up an old snapshot to keep its memory or its disk bounded. The same read succeeds on a new
+ * The storage has expired an old snapshot to keep its memory or its disk bounded. The same read succeeds on a new
  * snapshot.
  */
 public final class SnapshotExpiredException extends IbidException {

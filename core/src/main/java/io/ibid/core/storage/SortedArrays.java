@@ -2,14 +2,14 @@ package io.ibid.core.storage;
 
 import java.util.Arrays;
 
-/** Keys in order, and what belongs to them, in arrays that are never changed: each change is a copy. */
+/** Operations on immutable arrays of sorted keys and of their values. Each change returns a copy. */
 public final class SortedArrays {
 
     private SortedArrays() {}
 
     /**
-     * Where the key is; when it is absent, {@code -1 -} where it would be. A loop of its own, so that the JVM can
-     * inline what it calls.
+     * Returns the key's index, or {@code -(insertion point) - 1} if it is absent. This has its own loop, so that the
+     * JIT can inline the comparison.
      */
     public static int find(byte[][] keys, byte[] key) {
         int low = 0;
@@ -29,13 +29,13 @@ public final class SortedArrays {
         return -1 - low;
     }
 
-    /** The place of the first key that is not less. */
+    /** Returns the index of the first key that is not less than this one. */
     public static int ceiling(byte[][] keys, byte[] key) {
         int at = find(keys, key);
         return at < 0 ? -1 - at : at;
     }
 
-    /** The least key that is greater. */
+    /** Returns the least key that is greater than this one. */
     public static byte[] behind(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

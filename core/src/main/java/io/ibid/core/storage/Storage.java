@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
  *
- * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside
- * writes and reads; snapshots are taken anywhere. All calls may block and may throw {@link IbidException} with
+ * <p>Threads: only the holder of the write lock calls {@link #write}. {@link #sync} may run concurrently with writes
+ * and reads, and any thread may take a snapshot. All calls may block and may throw {@link IbidException} with
  * {@code store/backend}.
  *
  * <p>A storage may recover from such a failure, as from a full disk. If it does, the batch of a failed write has had no
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Storage extends AutoCloseable {
 
-    /** A view of everything written so far, durable or not. Cheap; must be closed. */
+    /** Returns a view of all writes so far, durable or not. It is cheap, and must be closed. */
     Snapshot snapshot();
 
     /**
@@ -37,7 +37,7 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Tells whether more bulk writes are about to follow, so that merging their files should wait. Any thread; does not
+     * Sets whether more bulk writes are about to follow, so that merging their files should wait. Any thread; does not
      * block.
      */
     default void deferMerges(boolean isDeferred) {}
@@ -46,15 +46,16 @@ public interface Storage extends AutoCloseable {
     void sync();
 
     /**
-     * Checks what each {@link #sync} checks, for a storage that nobody writes. Any thread but the loop's.
+     * Checks what each {@link #sync} checks, for a storage that is not being written. Any thread but the loop.
      *
      * @throws PermanentStorageException if its files were removed, moved or replaced
      */
     default void verifyFiles() {}
 
     /**
-     * Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Waits until
-     * the request is durable, so that the next process finishes it after a crash. Any thread but the loop's.
+     * Requests that the removed and overwritten values of keys with these prefixes soon be erased from the storage's
+     * files. Waits until the request is durable, so that the next process finishes it after a crash. Any thread but the
+     * loop.
      */
     default void erase(List<byte[]> keyPrefixes) {}
 
@@ -65,21 +66,21 @@ public interface Storage extends AutoCloseable {
      */
     default void verifyBlocks() {}
 
-    /** Sets who is told, on any thread, whenever a read, a write or background work meets damage. */
+    /** Sets the listener that is called, on any thread, whenever a read, a write or background work finds damage. */
     default void watchDamage(Consumer<IbidException> listener) {}
 
     /**
-     * A sentence for each place at which opening the storage may have dropped acknowledged writes, such as a torn end
-     * of the journal.
+     * Returns a sentence for each place at which opening the storage may have dropped acknowledged writes, such as a
+     * torn end of the journal.
      */
     default List<String> doubts() {
         return List.of();
     }
 
-    /** Forgets what it has cached, because a salvage has changed the storage below it. Holder of the write lock. */
+    /** Drops all cached data, because a salvage has changed the underlying storage. Requires the write lock. */
     default void dropCache() {}
 
-    /** The part of a scratch storage into which transactions spill. */
+    /** Returns the part of a scratch storage into which transactions spill. */
     default Storage forSpill() {
         return this;
     }
@@ -90,14 +91,14 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Roughly the bytes that the data takes on disk, or will once it is flushed, without logs; 0 for a storage without
-     * files. Any thread.
+     * Estimates the bytes that the data takes on disk, or will take once it is flushed, without logs. Returns 0 for a
+     * storage without files. Thread-safe.
      */
     default long sizeBytes() {
         return 0;
     }
 
-    /** How many times {@link #sync} has made a log durable since open, as the backend itself counts it. */
+    /** Returns how often {@link #sync} has made a log durable since the opening, as the backend itself counts it. */
     long syncs();
 
     /**
@@ -108,7 +109,7 @@ public interface Storage extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " does not track its snapshots");
     }
 
-    /** Flushes and releases. Snapshots must be closed before. Idempotent. */
+    /** Flushes the storage and releases its resources. All snapshots must be closed first. Idempotent. */
     @Override
     void close();
 }

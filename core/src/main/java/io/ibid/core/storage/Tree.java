@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A B-tree (Bayer and McCreight) whose nodes are never changed: an update copies the nodes from the root to the
  * leaf, four of them for half a million entries, and shares everything else with the trees before it. A version of the
- * map is therefore one reference, which is what makes snapshots free and lets a simulation hold thousands of them. Wide
- * nodes, because what takes time is to fetch one from memory.
+ * map is therefore one reference, which is what makes snapshots free and lets a simulation hold thousands of them. The
+ * nodes are wide, because fetching a node from memory is what takes the time.
  *
  * <p>Null is the empty map.
  */
@@ -17,35 +17,39 @@ final class Tree {
     private Tree() {}
 
     /**
-     * A part of the tree; all leaves are equally deep. At most {@link #WIDTH} entries or children wide, and never
-     * empty.
+     * A node of the tree, with at most {@link #WIDTH} entries or children, and never empty. All leaves are equally
+     * deep.
      */
     sealed interface Node permits Leaf, Branch {
         int WIDTH = 31;
 
-        /** Entries below. */
+        /** Returns the number of entries in this subtree. */
         int size();
 
-        /** Its own entries or children. */
+        /** Returns the number of this node's own entries or children. */
         int width();
 
-        /** With the entry; it may be one wider than it should, for the caller to halve. */
+        /** Returns this node with the entry. The result may be one too wide, and the caller must then split it. */
         Node put(byte[] key, byte[] value);
 
-        /** Without the entry; this when there is none, null when it was the only one. */
+        /**
+         * Returns this node without the entry: the same instance if the key is absent, and null if the node becomes
+         * empty.
+         */
         @Nullable
         Node remove(byte[] key);
 
         Node lowerHalf();
 
         /**
-         * The bound between the halves: at most the least key of the upper one, and greater than all of the lower one.
+         * Returns the bound between the halves. It is greater than all keys of the lower half, and at most the least
+         * key of the upper one.
          */
         byte[] middle();
 
         Node upperHalf();
 
-        /** This and its next sibling as one. */
+        /** Returns this node joined with its next sibling. */
         Node joined(byte[] bound, Node next);
     }
 
@@ -53,7 +57,7 @@ final class Tree {
         return root == null ? 0 : root.size();
     }
 
-    /** The leaf where the key is, if it is anywhere. */
+    /** Returns the leaf that may have the key. */
     static @Nullable Leaf leaf(@Nullable Node root, byte[] key) {
         Node node = root;
         while (node instanceof Branch branch) {
@@ -62,7 +66,7 @@ final class Tree {
         return (Leaf) node;
     }
 
-    /** How many keys are less than this one. */
+    /** Returns the number of keys that are less than this one. */
     static int below(@Nullable Node root, byte[] key) {
         int below = 0;
         Node node = root;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a key range of one version of a {@link Tree}. It remembers its leaf and between which bounds that lies, and
- * finds the next one by the bound. Confined to one thread.
+ * Scans a key range of one version of a {@link Tree}. It remembers its leaf and that leaf's bounds, and finds the next
+ * leaf by searching for a bound. Confined to one thread.
  */
 final class TreeCursor implements Cursor {
     private final @Nullable Node root;
@@ -19,13 +19,13 @@ final class TreeCursor implements Cursor {
 
     private @Nullable Leaf leaf;
 
-    /** All keys of the leaf are at least this; null: there is no leaf before it. */
+    /** The leaf's inclusive lower bound; null for the first leaf. */
     private byte @Nullable [] low;
 
-    /** All keys of the leaf are less than this; null: there is no leaf behind it. */
+    /** The leaf's exclusive upper bound; null for the last leaf. */
     private byte @Nullable [] high;
 
-    /** Of the current entry. */
+    /** The index of the current entry. */
     private int at;
 
     private boolean isOnEntry;
@@ -49,13 +49,16 @@ final class TreeCursor implements Cursor {
         }
     }
 
-    /** The next entry upwards will be the first one whose key is not less. */
+    /** Positions the cursor so that the next entry upwards is the first whose key is not less than this one. */
     private void standBefore(byte[] key) {
         descend(key, false);
         at = leaf == null ? 0 : leaf.ceiling(key) - 1;
     }
 
-    /** The next entry downwards will be the last one whose key is less; null: the last one. */
+    /**
+     * Positions the cursor so that the next entry downwards is the last whose key is less than this one. Null starts at
+     * the very last.
+     */
     void standAbove(byte @Nullable [] key) {
         descend(key, true);
         at = leaf == null ? 0 : key == null ? leaf.size() : leaf.ceiling(key);
@@ -128,12 +131,12 @@ final class TreeCursor implements Cursor {
         return value.length;
     }
 
-    /** The tree's own array, which must not be changed. */
+    /** Returns the tree's own array of the key, which must not be changed. */
     byte[] sharedKey() {
         return currentEntry().keys()[at];
     }
 
-    /** The tree's own array, which must not be changed. */
+    /** Returns the tree's own array of the value, which must not be changed. */
     byte[] sharedValue() {
         return currentEntry().values()[at];
     }

@@ -1,9 +1,9 @@
 /**
- * The ordered key-value interface that a database stands on, and its in-memory implementation.
+ * The ordered key-value interface on which a database is built, and its in-memory implementation.
  *
- * <p>Keys and values are byte arrays, keys ordered as unsigned bytes. One writer at a time; any number of snapshot
- * readers. A batch is atomic; it is durable once a later {@link io.ibid.core.storage.Storage#sync} returned. Bottom
- * layer: imports only {@code error}.
+ * <p>Keys and values are byte arrays, and keys are ordered as unsigned bytes. There is one writer at a time, and any
+ * number of snapshot readers. A batch is atomic, and is durable once a later {@link io.ibid.core.storage.Storage#sync}
+ * has returned.
  */
 @NullMarked
 package io.ibid.core.storage;

@@ -8,9 +8,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One execution of one statement, from its text to its last row. Written by the thread that runs it, read by any. */
+/**
+ * One execution of one statement, from its text to its last row. The executing thread writes it, and any thread may
+ * read it.
+ */
 public final class Request {
-    /** A request, its node in the history, and the counters of its plan. */
+    /** The heap size of a request, its node in the history, and the counters of its plan. */
     private static final int OVERHEAD_BYTES = 512;
 
     private final Requests requests;
@@ -29,7 +32,7 @@ public final class Request {
     private volatile @Nullable String errorCode;
     private volatile @Nullable String qualifier;
     private boolean told;
-    /** What the plan holds on to, if it is kept after the end; 0 if it is not. */
+    /** The memory that the plan holds, if it is kept after the end; otherwise 0. */
     private long keptPlanBytes;
 
     Request(Requests requests, long number, String text, String requestType, long startMs, long startNs) {
@@ -47,30 +50,30 @@ public final class Request {
         return number;
     }
 
-    /** The text, cut when it is very long. */
+    /** Returns the statement's text, truncated if it is very long. */
     String text() {
         return text;
     }
 
-    /** Its name in the rows, and what {@code request_info()} answers. */
+    /** Returns the request's id, which its rows and {@code request_info()} show. */
     public String id() {
         return requests.idOf(number);
     }
 
-    /** When it began, milliseconds since 1970. */
+    /** Returns when the request began, in milliseconds since 1970. */
     public long startMs() {
         return startMs;
     }
 
-    /** How long preparing it took, nanoseconds; about nothing when it was known. */
+    /** Returns how long preparing took, in nanoseconds. That is nearly 0 for a cached statement. */
     public long prepareNs() {
         return prepareNs;
     }
 
     /**
-     * The text is a statement.
+     * Records that the text has been prepared.
      *
-     * @param statementUsage counts the executions of the statement; null when it is not kept
+     * @param statementUsage counts the statement's executions; null if the statement is not cached
      */
     public void prepared(String statementQueryType, @Nullable StatementUsage statementUsage) {
         queryType = statementQueryType;
@@ -79,11 +82,11 @@ public final class Request {
     }
 
     /**
-     * How it is run. The plan of a very long statement is not shown.
+     * Records the plan. The plan of a very long statement is not shown.
      *
      * @param shownPlan may be called at any later time
-     * @param chosenInNs how long choosing it took
-     * @param argumentBytes the size of the arguments that the plan may hold on to
+     * @param chosenInNs how long planning took
+     * @param argumentBytes the size of the arguments that the plan may refer to
      */
     public void planned(Supplier<Value.Struct> shownPlan, long chosenInNs, long argumentBytes) {
         planNs = chosenInNs;
@@ -98,12 +101,12 @@ public final class Request {
         }
     }
 
-    /** So many more rows were answered. */
+    /** Adds to the number of returned rows. */
     public void answered(int count) {
         rows.lazySet(rows.get() + count);
     }
 
-    /** Now and then while it runs: tells the log once when it takes long. */
+    /** Logs the request once if it has become slow. Called periodically while it runs. */
     public void check() {
         long elapsedNs = requests.nanoTime() - startNs;
         if (!told && requests.isSlow(elapsedNs)) {
@@ -112,7 +115,7 @@ public final class Request {
         }
     }
 
-    /** It ended. Only the first call counts. */
+    /** Records the end of the request. Only the first call counts. */
     public void end(@Nullable Throwable cause) {
         if (endNs != 0) {
             return;
@@ -136,12 +139,12 @@ public final class Request {
         }
     }
 
-    /** Roughly what it takes in the history. Constant once it has ended. */
+    /** Returns the approximate heap size in the history, which is constant once the request has ended. */
     long memoryBytes() {
         return OVERHEAD_BYTES + 2L * text.length() + keptPlanBytes;
     }
 
-    /** How it is shown; members that are zero are left out. */
+    /** Returns the request's row. Members that are zero are left out. */
     Value.Struct shown() {
         boolean ended = endNs != 0;
         long elapsedNs = (ended ? endNs : requests.nanoTime()) - startNs;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The requests of one database: those that run, and of those that ran the ones that
- * {@code dql_request_history_qualifiers} names.
+ * The requests of one database: the running ones, and those of the finished ones that
+ * {@code dql_request_history_qualifiers} selects.
  */
 public final class Requests {
     private static final Logger LOG = Logs.of(Requests.class);
@@ -55,7 +55,7 @@ public final class Requests {
     }
 
     /**
-     * A statement is about to be prepared and run.
+     * Registers a statement that is about to be prepared and run.
      *
      * @param requestType {@code SDK} or {@code http_api}
      */
@@ -66,17 +66,17 @@ public final class Requests {
         return request;
     }
 
-    /** How many run now. */
+    /** Returns the number of running requests. */
     public long active() {
         return active.size();
     }
 
-    /** How many have ended, failed ones included. */
+    /** Returns the number of ended requests, including failed ones. */
     public long completed() {
         return completed.get();
     }
 
-    /** How many have failed. */
+    /** Returns the number of failed requests. */
     public long failed() {
         return failed.get();
     }
@@ -89,14 +89,14 @@ public final class Requests {
         return clock.nanoTime();
     }
 
-    /** A UUID that no other request of any database has. */
+    /** Returns a UUID that no other request of any database has. */
     String idOf(long number) {
         long high = (idHigh & ~0xF000L) | 0x4000L;
         long low = ((idLow + number) & ~(3L << 62)) | (2L << 62);
         return new UUID(high, low).toString();
     }
 
-    /** Takes the request off the active ones; tells why it is kept, null when it is not. */
+    /** Removes the request from the active ones. Returns why the history keeps it, or null if it does not. */
     @Nullable
     String ended(Request request, long elapsedNs, boolean isFailed) {
         active.remove(request.number());
@@ -151,7 +151,7 @@ public final class Requests {
                 request.text());
     }
 
-    /** The system collections of the requests. */
+    /** Returns the system collections of the requests. */
     public List<SystemCollection> systemCollections() {
         return List.of(new Active(), new History());
     }

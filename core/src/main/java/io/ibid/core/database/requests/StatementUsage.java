@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How often a kept statement was executed, and how long that took. Any thread. */
+/** Counts the executions of a cached statement, and their duration. Thread-safe. */
 public final class StatementUsage {
     private final Statement statement;
     private final AtomicLong uses = new AtomicLong();
@@ -39,7 +39,7 @@ public final class StatementUsage {
         plan = last;
     }
 
-    /** Its row in {@code system:shared_statements}. */
+    /** Returns the statement's row in {@code system:shared_statements}. */
     public Value.Struct shown() {
         long count = uses.get();
         Value.Struct.Builder row = Value.Struct.builder()
@@ -58,7 +58,7 @@ public final class StatementUsage {
         return row.build();
     }
 
-    /** The same text bound with other options is another statement. */
+    /** Returns a hash of the text and the options, since the same text with other options is another statement. */
     private String id() {
         MessageDigest hash = Sha256.digest();
         hash.update(statement.options().toString().getBytes(StandardCharsets.UTF_8));

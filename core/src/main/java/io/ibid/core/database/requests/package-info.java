@@ -1,6 +1,6 @@
 /**
- * The statements that run and ran: what {@code system:active_requests}, {@code system:request_history} and {@code
- * system:shared_statements} show, and what the log says of slow ones. Any thread; everything kept is bounded.
+ * Tracks running and finished statements, for {@code system:active_requests}, {@code system:request_history} and
+ * {@code system:shared_statements}, and logs slow ones. All classes are thread-safe, and their memory is bounded.
  */
 @NullMarked
 package io.ibid.core.database.requests;

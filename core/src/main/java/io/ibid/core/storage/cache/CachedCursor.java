@@ -7,9 +7,11 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Scans forwards from page to page, and reads those that nobody knows yet. Confined to one thread. */
+/** Scans forwards from page to page, and reads the pages that are not cached yet. Confined to one thread. */
 final class CachedCursor implements Cursor {
-    /** Who looks at a few entries only should not wait for a whole page: the first are small. */
+    /**
+     * The size of the first page that a scan reads. It is small, so that a short scan does not wait for a whole page.
+     */
     private static final int FIRST_ENTRIES = 8;
 
     private final CachedSnapshot snapshot;

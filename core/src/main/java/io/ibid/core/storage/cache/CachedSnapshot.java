@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that looks into the pages first. Thread-safe. */
+/** A snapshot that reads the cached pages first. Thread-safe. */
 final class CachedSnapshot implements Snapshot {
     private final Snapshot storage;
     private final long version;
@@ -24,7 +24,9 @@ final class CachedSnapshot implements Snapshot {
         pages();
     }
 
-    /** What is known of this version: until the next write more and more, then what was known at the last look. */
+    /**
+     * Returns the cached pages of this version. They grow until the next write, and then stay as they were last seen.
+     */
     Pages pages() {
         PageCache.State newest = cache.state();
         if (newest.version() == version && newest.pages() != pages) {
@@ -50,19 +52,19 @@ final class CachedSnapshot implements Snapshot {
         return value;
     }
 
-    /** Whether what is read now will be found here. */
+    /** Whether this is the newest version, so that a page which is read now will be cached. */
     private boolean isNewest() {
         return cache.state().version() == version;
     }
 
-    /** From the key on: what lies before it comes with another one. */
+    /** Caches the page that begins at the key. Earlier keys get a page when they are looked up. */
     private void readAround(byte[] key) {
         try (PageReader reader = reader(key)) {
             cache.add(version, reader.read(key, QueryThreshold.PAGE_ENTRIES.intValue()));
         }
     }
 
-    /** Storages may look for several together in less time. */
+    /** Passes the uncached keys to the storage together, which may be faster. */
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         checkOpen();
@@ -92,25 +94,22 @@ final class CachedSnapshot implements Snapshot {
     }
 
     /**
-     * To the end of the table, however narrow the scan: a page for each of a million values that a reader looks for
-     * would hold nothing.
+     * Returns a reader up to the end of the table, however narrow the scan. Otherwise a million point scans would make
+     * a million nearly empty pages.
      */
     PageReader reader(byte[] from) {
         byte[] end = Tables.end(from);
         return new PageReader(this, storage.scan(from, end, false), end);
     }
 
-    /** What was read for a scan, kept if there is space. */
+    /** Caches a page that a scan has read, if there is space. */
     void offer(Page page) {
         if (cache.takesPage()) {
             cache.add(version, page);
         }
     }
 
-    /**
-     * Backwards the storage scans itself. So it does when the scan would begin where nothing is known and there is no
-     * space for more.
-     */
+    /** Reverse scans bypass the cache. So do scans whose start is not cached, if the cache is full. */
     @Override
     public Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
         checkOpen();
@@ -133,7 +132,7 @@ final class CachedSnapshot implements Snapshot {
         storage.allowExpiry();
     }
 
-    /** Further reads go to the storage. */
+    /** Drops the snapshot's pages, so that further reads go to the storage. */
     void dropPages() {
         pages = Pages.none();
     }

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage with a cache of what is read in some of its tables. Writes and syncs go to the storage itself; snapshots
- * show exactly what its own would. Confinement as in {@link Storage}.
+ * A storage with a read cache for some of its tables. Writes and fsyncs go to the underlying storage, and snapshots
+ * show exactly what its snapshots would. The rules for threads are those of {@link Storage}.
  */
 public final class CachedStorage implements Storage {
     private final Storage storage;
@@ -20,8 +20,8 @@ public final class CachedStorage implements Storage {
 
     /**
      * @param storage closed with this one
-     * @param memory what the cache draws on; what the last few outdated snapshots still show comes on top
-     * @param tables the first bytes of the keys that are worth it
+     * @param memory the cache's account; the pages of the last few outdated snapshots are not charged to it
+     * @param tables the first bytes of the keys to cache
      */
     public CachedStorage(Storage storage, MemoryAccount memory, byte... tables) {
         this.storage = storage;
@@ -50,7 +50,7 @@ public final class CachedStorage implements Storage {
         return bulk == null ? null : new CacheClearingWrite(bulk);
     }
 
-    /** Its keys are too many to remember, so its commit drops all pages. */
+    /** A bulk write has too many keys to track, so its commit drops all pages. */
     private final class CacheClearingWrite implements BulkWrite {
         private final BulkWrite bulk;
 

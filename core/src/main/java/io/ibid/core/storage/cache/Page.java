@@ -6,14 +6,17 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 
 /**
- * All entries of a storage with {@code from <= key < to}, at one moment. Immutable but for the mark that a caller
- * looked at it.
+ * All entries of a storage with {@code from <= key < to}, at one moment. Immutable, except for the flag that records
+ * its use.
  */
 final class Page {
-    /** What an entry takes beside its key and value: the headers of two arrays, their padding, and two references. */
+    /**
+     * The heap size of an entry without its key and value: the headers of two arrays, their padding, and two
+     * references.
+     */
     private static final int ENTRY_BYTES = 48;
 
-    /** What the page itself takes: its object, three arrays, its bounds. */
+    /** The heap size of the page itself: its object, three arrays and its bounds. */
     private static final int OVERHEAD_BYTES = 256;
 
     private final byte[] from;
@@ -31,7 +34,7 @@ final class Page {
         this.bytes = bytes;
     }
 
-    /** @param bytes of all keys and values */
+    /** @param bytes the total size of the keys and values */
     static Page of(byte[] from, byte[] to, byte[][] keys, byte[][] values, long bytes) {
         return new Page(from, to, keys, values, OVERHEAD_BYTES + bytes + (long) ENTRY_BYTES * keys.length);
     }
@@ -56,7 +59,7 @@ final class Page {
         return values[at];
     }
 
-    /** About what it takes in memory. */
+    /** Returns the approximate heap size. */
     long bytes() {
         return bytes;
     }
@@ -65,12 +68,12 @@ final class Page {
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
     }
 
-    /** Where the key is; when it is absent, {@code -1 -} where it would be. */
+    /** Returns the key's index, or {@code -(insertion point) - 1} if it is absent. */
     int find(byte[] key) {
         return SortedArrays.find(keys, key);
     }
 
-    /** The place of the first entry whose key is not less. */
+    /** Returns the index of the first key that is not less than this one. */
     int ceiling(byte[] key) {
         return SortedArrays.ceiling(keys, key);
     }
@@ -81,7 +84,7 @@ final class Page {
                 || (keys.length > 1 && QueryThreshold.OVERGROWN_PAGE_BYTES.isExceededBy(bytes));
     }
 
-    /** What the stretch holds after the operation, whose key lies in it. */
+    /** Returns this page after an operation whose key lies in its range. */
     Page after(Batch.Operation operation) {
         int at = find(operation.key());
         int place = at < 0 ? -1 - at : at;
@@ -103,7 +106,7 @@ final class Page {
         return (long) key.length + value.length + ENTRY_BYTES;
     }
 
-    /** This and the page that begins where it ends, as one. */
+    /** Returns this page joined with the page that begins where it ends. */
     Page and(Page next) {
         return new Page(
                 from,
@@ -113,14 +116,14 @@ final class Page {
                 bytes + next.bytes);
     }
 
-    /** Several threads may do this at once: a mark that is lost costs a read. */
+    /** Marks the page as used. Threads may race here, because a lost mark only costs a read. */
     void use() {
         if (!used) {
             used = true;
         }
     }
 
-    /** Whether it was used since the last call. */
+    /** Returns whether the page was used since the last call. */
     boolean takeUse() {
         boolean was = used;
         used = false;

@@ -9,38 +9,38 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The pages of the newest state, and how they follow the writes. Thread-safe.
+ * Holds the pages of the newest state, and updates them with each write. Thread-safe.
  *
- * <p>Each write makes a new version. What a reader found in an older one is still true when nothing was written there
- * since, and the last few keys are remembered to tell. While a write is in flight nobody can know which state a new
- * snapshot shows, so there is no version then.
+ * <p>Each write makes a new version. A page that a reader has read in an older version is still valid if no key in its
+ * range was written since, and the last few written keys are kept to check that. While a write is in flight it is
+ * unknown which state a new snapshot shows, so there is no version then.
  *
- * <p>Without locks: the writer takes the state away, changes what it alone may change, and puts the next state there.
- * Readers replace a state by one that knows more; when it is another one meanwhile, their page is discarded, and
- * whatever they saw of the writer's work with it.
+ * <p>The cache takes no locks. The writer removes the state, changes the fields that only it may change, and installs
+ * the next state. A reader adds a page by compare-and-set. If the state has changed meanwhile, the page is discarded,
+ * and with it anything that the reader saw of the writer's work.
  */
 final class PageCache {
-    /** The state between two versions. */
+    /** The version while a write is in flight. */
     static final long UNSETTLED = -1;
 
-    /** While there is space, one lookup in so many reads the whole page around what it looked for. */
+    /** While there is space, one in this many lookups reads and caches a whole page. */
     private static final int LOOKUPS_PER_PAGE = 4;
 
     /**
-     * When the cache is full, one page in so many gets in. Scans more than it holds would else replace all of it for
-     * nothing.
+     * When the cache is full, it admits one in this many pages. Otherwise a scan of more than it holds would replace
+     * all pages for nothing.
      */
     private static final int PAGES_PER_EXCHANGE = 32;
 
-    /** Full is what lacks less than this part of its size. */
+    /** The cache counts as full when less than one part in this many is free. */
     private static final int FULL_SHARE = 16;
 
     private static final int LOOKS_FOR_VICTIM = 8;
 
-    /** So many outdated snapshots keep their pages. Each may have a whole cache of pages that no other has. */
+    /** This many outdated snapshots keep their pages. Each may have a whole cache of pages that no other has. */
     private static final int OUTDATED_SNAPSHOTS = 4;
 
-    /** What is known of one version. */
+    /** The cached pages of one version. */
     record State(long version, Pages pages) {}
 
     private final MemoryAccount memory;
@@ -57,10 +57,10 @@ final class PageCache {
 
     private final Queue<CachedSnapshot> outdated = new ConcurrentLinkedQueue<>();
 
-    /** Several threads may count at once: a count that is lost does not matter. */
+    /** Counts the candidates for admission. Threads may race here, because a lost count does no harm. */
     private int wishes;
 
-    /** Likewise. Where the search for a page that may go begins. */
+    /** The CLOCK hand, where the search for a page to evict begins. Races do no harm here either. */
     private int hand;
 
     PageCache(MemoryAccount memory, Tables tables) {
@@ -69,7 +69,7 @@ final class PageCache {
         memory.registerCache(this::clear);
     }
 
-    /** The pages that a write in flight holds stay. */
+    /** Drops all pages, except those that a write in flight holds. */
     private void clear() {
         State before = state.getAndUpdate(current -> new State(current.version(), Pages.none()));
         if (before.version() != UNSETTLED) {
@@ -77,7 +77,7 @@ final class PageCache {
         }
     }
 
-    /** Readers still use a snapshot that the database has left behind. */
+    /** Called when the database has moved on from a snapshot that readers still use. */
     void onOutdated(CachedSnapshot snapshot) {
         outdated.add(snapshot);
         CachedSnapshot oldest = outdated.size() > OUTDATED_SNAPSHOTS ? outdated.poll() : null;
@@ -95,8 +95,8 @@ final class PageCache {
     }
 
     /**
-     * Before the storage is written. The answer is for {@link #end}, if the write succeeds; if not, there is no version
-     * any more.
+     * Called before the storage is written. Returns the pages to pass to {@link #end} if the write succeeds. After a
+     * failed write, the cache has no version.
      */
     Pages begin(Batch batch) {
         Pages before = state.getAndSet(new State(UNSETTLED, Pages.none())).pages();
@@ -133,7 +133,7 @@ final class PageCache {
         return ++wishes % (hasRoom() ? LOOKUPS_PER_PAGE : LOOKUPS_PER_PAGE * PAGES_PER_EXCHANGE) == 0;
     }
 
-    /** A cache that has just made space for a page is full. */
+    /** Whether the cache is not full. One that has just evicted a page still counts as full. */
     private boolean hasRoom() {
         Pages pages = state().pages();
         long bytesMax = bytesMax();
@@ -141,7 +141,7 @@ final class PageCache {
         return pages.bytes() < bytesMax - bytesMax / FULL_SHARE && pages.size() < pagesMax - pagesMax / FULL_SHARE;
     }
 
-    /** Keeps what was read in this version, if it is still true. */
+    /** Caches a page that was read in this version, if it is still valid. */
     void add(long version, Page page) {
         State current = state();
         if (current.version() == UNSETTLED || page.bytes() > bytesMax() / 4 || isWrittenSince(version, page)) {
@@ -157,7 +157,7 @@ final class PageCache {
         return QueryThreshold.PAGE_CACHE_BYTES.cap(memory.allowanceBytes());
     }
 
-    /** As many of the pages as there is space for. */
+    /** Evicts pages until the rest fits. */
     private Pages within(Pages pages) {
         Pages kept = pages;
         long bytesMax = bytesMax();

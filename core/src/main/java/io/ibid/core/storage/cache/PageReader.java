@@ -6,16 +6,16 @@ import io.ibid.core.storage.SortedArrays;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 
-/** Makes pages of what a storage has, one after the other in the order of keys. Confined to one thread. */
+/** Reads a storage's entries into pages, in key order. Confined to one thread. */
 final class PageReader implements AutoCloseable {
     private final CachedSnapshot snapshot;
     private final Cursor cursor;
     private final byte[] end;
 
-    /** What the cursor gives next is the first entry from here on; empty: it must be sought. */
+    /** The key at or after which the cursor's next entry lies. Empty if the cursor must seek. */
     private byte[] next = new byte[0];
 
-    /** @param cursor closed with this; before its first entry, over keys up to {@code end} */
+    /** @param cursor closed with this reader; positioned before its first entry, over the keys up to {@code end} */
     PageReader(CachedSnapshot snapshot, Cursor cursor, byte[] end) {
         this.snapshot = snapshot;
         this.cursor = cursor;
@@ -23,8 +23,8 @@ final class PageReader implements AutoCloseable {
     }
 
     /**
-     * The page that begins at {@code from}, where no other knows anything, with so many entries at most. It ends where
-     * the next one begins, or in front of what cannot be read.
+     * Reads the page that begins at the uncached key {@code from}, with at most {@code entriesMax} entries. It ends at
+     * the latest where the next cached page begins, or before an entry that cannot be read.
      *
      * @throws IbidException {@code store/backend} when the first entry cannot be read
      */

@@ -7,10 +7,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages that are known of one state of the storage, sorted and apart from each other. Immutable.
+ * The cached pages of one state of the storage, sorted and disjoint. Immutable.
  *
- * <p>One flat array: a cache has a few thousand pages, and copying so many references takes less than the read that it
- * follows.
+ * <p>They are kept in one flat array. A cache has a few thousand pages, and copying that many references is faster than
+ * the read that adds a page.
  */
 final class Pages {
     private static final Page[] NONE = {};
@@ -31,25 +31,25 @@ final class Pages {
         return pages.length;
     }
 
-    /** About what all take in memory. */
+    /** Returns the approximate heap size of all pages. */
     long bytes() {
         return bytes;
     }
 
-    /** The page that knows about the key, if any. */
+    /** Returns the page whose range has the key, or null. */
     @Nullable
     Page covering(byte[] key) {
         int at = floor(key);
         return at >= 0 && Arrays.compareUnsigned(key, pages[at].to()) < 0 ? pages[at] : null;
     }
 
-    /** Where the next page begins above the key; null when there is none. */
+    /** Returns the start of the next page above the key, or null if there is none. */
     byte @Nullable [] startAbove(byte[] key) {
         int next = floor(key) + 1;
         return next < pages.length ? pages[next].from() : null;
     }
 
-    /** The last page that begins at or below the key, or -1. */
+    /** Returns the index of the last page that begins at or below the key, or -1. */
     private int floor(byte[] key) {
         int low = 0;
         int high = pages.length - 1;
@@ -65,8 +65,8 @@ final class Pages {
     }
 
     /**
-     * With one more, which becomes one with its neighbours while they are small. Unchanged when parts of it are known
-     * already.
+     * Returns these pages with another one, which is joined with small neighbours. Returns them unchanged if it
+     * overlaps one of them.
      */
     Pages with(Page page) {
         int before = floor(page.from());
@@ -101,8 +101,8 @@ final class Pages {
     }
 
     /**
-     * Without the first page from this place on that nobody has used for a round; without that at the place when it
-     * finds none soon.
+     * Returns these pages without one victim: the first page from this index on that was not used since the last round,
+     * or the last one examined if the search finds none soon.
      */
     Pages without(int place, int looks) {
         int victim = Math.floorMod(place, pages.length);
@@ -115,7 +115,9 @@ final class Pages {
         return new Pages(rest, bytes - pages[victim].bytes());
     }
 
-    /** What is known after the batch. Each page that the batch touches either takes all of its writes or is dropped. */
+    /**
+     * Returns the pages after the batch. Each page that the batch touches either takes all of its writes or is dropped.
+     */
     Pages after(Batch batch) {
         if (pages.length == 0) {
             return this;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class Tables {
     private final boolean[] cached = new boolean[256];
 
-    /** @param tables the last of all, 0xff, is left out: it has no end */
+    /** @param tables the first bytes; 0xff is ignored, because that table has no end key */
     Tables(byte[] tables) {
         for (byte table : tables) {
             cached[table & 0xff] = table != -1;
@@ -25,7 +25,7 @@ final class Tables {
                 && (to[0] == from[0] || (to.length == 1 && (to[0] & 0xff) == (from[0] & 0xff) + 1));
     }
 
-    /** Where the cached table of the key ends. */
+    /** Returns the end of the key's table. */
     static byte[] end(byte[] key) {
         return new byte[] {(byte) (key[0] + 1)};
     }

@@ -9,7 +9,7 @@ public final class Damage {
             "; restore the folder from a backup, or close the database and recover its intact data"
                     + " (with --encryption-key FILE if it has a key): ibid check --salvage --data ";
 
-    /** As {@link #remedy}, where the folder is not known. */
+    /** As {@link #remedy}, for an unknown folder. */
     public static final String REMEDY = ADVICE + "FOLDER";
 
     /** Ends the sentence about damage that a salvage has undone. */
@@ -17,16 +17,17 @@ public final class Damage {
 
     private Damage() {}
 
-    /** The message of an error about damage, for whoever is applying the remedy already. */
+    /** Returns the message of an error about damage without its remedy, for a caller that is already applying it. */
     public static String withoutRemedy(IbidException damage) {
         String message = String.valueOf(damage.getMessage());
         return message.contains(ADVICE) ? message.substring(0, message.indexOf(ADVICE)) : message;
     }
 
     /**
-     * Ends each such error with a command that can be copied: whoever finds it in a log needs the remedy right there.
+     * Returns the end of each such error: a command that can be copied, so that a reader of the log has the remedy at
+     * hand.
      *
-     * @param path of the store, or of a file in another {@code ditto_} directory of the database's folder
+     * @param path the path of the store, or of a file in another {@code ditto_} directory of the database's folder
      */
     public static String remedy(Object path) {
         String text = path.toString();
@@ -34,7 +35,7 @@ public final class Damage {
         return end > 0 ? ADVICE + quoted(text.substring(0, end)) : REMEDY;
     }
 
-    /** A path as one word of a shell's command. */
+    /** Quotes a path as one word of a shell command. */
     public static String quoted(Object path) {
         String text = path.toString();
         boolean isPlain = text.chars().allMatch(c -> Character.isLetterOrDigit(c) || "/\\._-:".indexOf(c) >= 0);

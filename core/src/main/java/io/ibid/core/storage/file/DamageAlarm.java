@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a listener whenever a storage meets damage. A listener that comes late hears of the last damage before it.
+ * Notifies a listener whenever a storage finds damage. A listener that registers late receives the last earlier damage.
  * Thread-safe.
  */
 public final class DamageAlarm {

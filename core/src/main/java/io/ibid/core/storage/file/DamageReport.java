@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a salvage has found in the files of a storage, and which keys that may have cost. A lost entry is missing
+ * The damage that a salvage has found in a storage's files, and the keys that it may have cost. A lost entry is missing
  * afterwards, or an older value of its key has taken its place. Confined to one thread.
  */
 public final class DamageReport {
@@ -15,7 +15,7 @@ public final class DamageReport {
     private final List<String> sentences = new ArrayList<>();
     private final List<String> files = new ArrayList<>();
 
-    /** By the first byte of the keys. */
+    /** Whether entries may be lost, by the first byte of their keys. */
     private final boolean[] mayBeLost = new boolean[FIRST_BYTES];
 
     /** Reports damage that has cost no entry. */
@@ -46,7 +46,7 @@ public final class DamageReport {
         }
     }
 
-    /** No file may be kept, because the files hold values that are being erased. */
+    /** Keeps no damaged files, because they hold values that are being erased. */
     public void keepNoFiles() {
         files.clear();
     }
@@ -68,7 +68,7 @@ public final class DamageReport {
         return mayBeLost[first & 0xff];
     }
 
-    /** All bytes for which {@link #mayHaveLost} holds. */
+    /** Returns all bytes for which {@link #mayHaveLost} holds. */
     public byte[] lostFirstBytes() {
         byte[] lost = new byte[FIRST_BYTES];
         int count = 0;
@@ -80,7 +80,7 @@ public final class DamageReport {
         return Arrays.copyOf(lost, count);
     }
 
-    /** Adds to {@link #lostFirstBytes}, for damage that has its sentence elsewhere. */
+    /** Adds to {@link #lostFirstBytes}, for damage that is described elsewhere. */
     public void addLostFirstBytes(byte[] lost) {
         for (byte first : lost) {
             mayBeLost[first & 0xff] = true;

@@ -6,7 +6,7 @@ package io.ibid.core.storage.file;
  */
 public interface FileCipher {
 
-    /** How many bytes sealing adds. */
+    /** Returns the number of bytes that sealing adds. */
     int tagBytes();
 
     /**

@@ -1,8 +1,8 @@
 package io.ibid.core.storage.file;
 
 /**
- * Parses the names of numbered files. The first regular expression of a process would delay the opening, most of all in
- * Wasm.
+ * Parses the names of numbered files. It uses no regular expression, because a process's first one would delay the
+ * opening, most of all in Wasm.
  */
 public final class FileNames {
     private FileNames() {}

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public interface Folder {
 
-    /** The names of all files, in no order. Some may belong to others. */
+    /** Returns the names of all files, in no order. Some may not belong to the store. */
     List<String> names() throws IOException;
 
     /** Opens a file, and creates it if it is absent. */
@@ -40,10 +40,10 @@ public interface Folder {
     /** As {@link #verify}, but it may trust a very recent result. */
     default void verifyBeforeWrite() throws IOException {}
 
-    /** How many more bytes the files may take. */
+    /** Returns how many more bytes the files may take. */
     long freeBytes();
 
-    /** Ends each error about a damaged file in this folder. */
+    /** Returns the remedy that ends each error about a damaged file in this folder. */
     default String remedy() {
         return Damage.remedy(this);
     }

@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Copies of damaged files, for whoever investigates later. They lie in the store's folder as {@code kept-NAME.bak}, and
- * an empty file {@code kept-since-MS} dates them. A copy is made only where space is plenty.
+ * Keeps copies of damaged files for later investigation. They are named {@code kept-NAME.bak} in the store's folder,
+ * and an empty file {@code kept-since-MS} dates them. A copy is made only if there is plenty of space.
  */
 public final class KeptFiles {
     private static final String PREFIX = "kept-";
     private static final String DATE = PREFIX + "since-";
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** A copy may take this part of the free space. */
+    /** A copy may take the free space divided by this. */
     private static final int FREE_DIVISOR = 8;
 
     private KeptFiles() {}
@@ -49,8 +49,8 @@ public final class KeptFiles {
                     copy.write(at, piece, original.read(at, piece, piece.length));
                 }
             } catch (IOException noSpace) {
-                // A browser reveals its quota only now. The salvage needs the space more, and meets any other fault
-                // itself.
+                // A browser reveals its quota only now. The salvage needs the space more, and will report any other
+                // fault itself.
                 to.delete(copyName);
             }
         }

@@ -10,9 +10,11 @@ public interface StoreCipher {
     /** Detects damage, and hides nothing. */
     StoreCipher NONE = new Checksums();
 
-    /** {@link #SALT_BYTES} bytes, which are stored in the clear. A cipher that encrypts draws them at random. */
+    /**
+     * Returns {@link #SALT_BYTES} bytes, which are stored in the clear. A cipher that encrypts draws them at random.
+     */
     byte[] newSalt();
 
-    /** The cipher of one file. What it seals opens only under the same name and salt. */
+    /** Returns the cipher of one file. Its sealed blocks open only under the same name and salt. */
     FileCipher forFile(String name, byte[] salt);
 }

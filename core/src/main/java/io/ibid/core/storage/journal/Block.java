@@ -4,15 +4,16 @@ import io.ibid.core.platform.ArrayViews;
 import io.ibid.core.platform.Crc32c;
 
 /**
- * The unit of a journal's files: a sector, which most disks write whole or not at all.
+ * The unit of a journal's files. It is one sector, which most disks write whole or not at all.
  *
- * <p>So a block that a power cut has kept from the disk is what was there before: zeros, or a block of earlier use that
- * still fits its checksum. One that is neither is torn or damaged. Layout: checksum of everything behind it (4 bytes),
- * how many blocks before this one the first lies that was not certain to be on disk when this one was written (4),
- * number (8), content.
+ * <p>So a block whose write a power cut has prevented keeps its earlier bytes: zeros, or an older block that still
+ * matches its checksum. A block that is neither is torn or damaged.
  *
- * <p>Numbers are never given twice. A position in the journal is a block's number times {@link #CONTENT_BYTES} and a
- * place in its content.
+ * <p>Layout: the checksum of the rest of the block (4 bytes); the distance back to the first block that was not known
+ * to be durable when this one was written (4); the block's number (8); the payload.
+ *
+ * <p>Block numbers are never reused. A position in the journal is a block's number times {@link #CONTENT_BYTES}, plus
+ * an offset in its payload.
  */
 final class Block {
 
@@ -24,7 +25,7 @@ final class Block {
 
     private Block() {}
 
-    /** Writes the header of the block at {@code at}, whose content is complete. */
+    /** Writes the header of the block at {@code at}, whose payload is complete. */
     static void seal(byte[] blocks, int at, long number, long firstUncertain, Crc32c crc) {
         ArrayViews.putInt(blocks, at + 4, Math.toIntExact(number - firstUncertain));
         ArrayViews.putLong(blocks, at + 8, number);
@@ -41,7 +42,10 @@ final class Block {
         return (int) crc.getValue();
     }
 
-    /** Whether the block was never written. A few flipped bits do not change that: a checksum alone has about 16. */
+    /**
+     * Whether the block was never written. A few flipped bits are tolerated, since a checksum alone has about 16 bits
+     * set.
+     */
     static boolean isBlank(byte[] blocks, int at) {
         int bits = 0;
         for (int i = at; i < at + BYTES && bits <= BLANK_BITS_MAX; i++) {
@@ -54,12 +58,12 @@ final class Block {
         return ArrayViews.getLong(blocks, at + 8);
     }
 
-    /** The first block that was not certain to be on disk when this one was written: all before it were. */
+    /** Returns the first block that was not known to be durable when this one was written. All earlier blocks were. */
     static long firstUncertain(byte[] blocks, int at) {
         return number(blocks, at) - ArrayViews.getInt(blocks, at + 4);
     }
 
-    /** The first position at or behind this one where a block begins. */
+    /** Returns the first block boundary at or after this position. */
     static long boundary(long position) {
         return Math.ceilDiv(position, CONTENT_BYTES) * CONTENT_BYTES;
     }

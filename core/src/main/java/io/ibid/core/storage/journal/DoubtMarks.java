@@ -16,7 +16,7 @@ public final class DoubtMarks {
 
     private DoubtMarks() {}
 
-    /** The names of the marked files. */
+    /** Returns the names of the marked files. */
     static List<String> read(Folder folder) throws IOException {
         return folder.names().stream()
                 .filter(name -> name.startsWith(PREFIX + Segments.PREFIX) && name.endsWith(SUFFIX))
@@ -45,7 +45,7 @@ public final class DoubtMarks {
         folder.force();
     }
 
-    /** For a copy of a store's entries, which lacks the same commits. */
+    /** Copies the marks for a copy of a store's entries, which lacks the same commits. */
     public static void copy(Folder from, Folder to) throws IOException {
         add(to, read(from));
     }

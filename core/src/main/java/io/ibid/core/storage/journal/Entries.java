@@ -14,12 +14,12 @@ final class Entries implements AutoCloseable {
 
     private final Folder folder;
     private final List<Run> runs;
-    /** Where the next byte is read, and where there are no more. */
+    /** The position of the next byte to read. */
     private long position;
 
     private final long behind;
     private final byte[] piece = new byte[PIECE_BLOCKS * Block.BYTES];
-    /** The blocks in the piece. */
+    /** The first block in the buffer {@link #piece}. */
     private long pieceFirst;
 
     private long pieceBehind;
@@ -33,12 +33,12 @@ final class Entries implements AutoCloseable {
         this.behind = behindNumber * Block.CONTENT_BYTES;
     }
 
-    /** Behind the entry that was read last. */
+    /** Returns the position after the entry that was read last. */
     long position() {
         return position;
     }
 
-    /** The next entry, or null when there is no whole one. */
+    /** Returns the next entry, or null if no whole one is left. */
     byte @Nullable [] next() throws IOException {
         long length = 0;
         while (length == 0) {
@@ -47,7 +47,7 @@ final class Entries implements AutoCloseable {
             }
             length = length();
             if (length == 0) {
-                // The rest of a block that was written before it was full.
+                // Skips the padding of a block that was written before it was full.
                 position = Block.boundary(position);
             }
         }
@@ -82,7 +82,7 @@ final class Entries implements AutoCloseable {
         return (int) (position % Block.CONTENT_BYTES);
     }
 
-    /** Where in the piece the next byte is. */
+    /** Loads the block of the next byte if necessary, and returns that byte's offset in the buffer. */
     private int load() throws IOException {
         long number = position / Block.CONTENT_BYTES;
         if (number < pieceFirst || number >= pieceBehind) {

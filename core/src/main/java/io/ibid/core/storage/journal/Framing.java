@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/** Lays entries out in blocks and writes these in large pieces. For whoever writes. */
+/** Lays entries out in blocks, and writes these in large pieces. Confined to the thread that writes the journal. */
 final class Framing {
 
     private static final int PIECE_BYTES = 64 << 10;
 
     private final byte[] piece = new byte[PIECE_BYTES + Segment.PAGE_BYTES];
     private final Crc32c crc = new Crc32c();
-    /** Where in the piece the block begins that is being filled. */
+    /** The offset in the buffer of the block that is being filled. */
     private int block;
-    /** How much of its content there is. */
+    /** The bytes of payload in that block so far. */
     private int content;
 
     private long number;
@@ -78,7 +78,7 @@ final class Framing {
         }
     }
 
-    /** How many bytes an entry's length takes. */
+    /** Returns the number of bytes that an entry's length takes. */
     static int lengthBytes(int length) {
         return (38 - Integer.numberOfLeadingZeros(length | 1)) / 7;
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The journal files of an earlier process, for a home that lacks the space to take all their entries at once. One
- * thread at a time.
+ * The journal files of an earlier process, for an owner that lacks the space to flush all their entries at once.
+ * Confined to one thread at a time.
  */
 public final class RecoveredFiles {
     private final Folder folder;
     private final Journal.Home home;
 
-    /** The position behind the last block of each file, by its name. */
+    /** The position after the last block of each file, by its name. */
     private final SortedMap<String, Long> ends;
 
     RecoveredFiles(Folder folder, Journal.Home home, SortedMap<String, Long> ends) {
@@ -23,13 +23,14 @@ public final class RecoveredFiles {
     }
 
     /**
-     * The position that the home must reach before another file can be deleted; {@link Long#MAX_VALUE} if none is left.
+     * Returns the position up to which entries must be flushed before another file can be deleted, or
+     * {@link Long#MAX_VALUE} if no file is left.
      */
     public long firstEnd() {
         return ends.values().stream().reduce(Long.MAX_VALUE, Math::min);
     }
 
-    /** Deletes the files whose entries are all at home. */
+    /** Deletes the files whose entries are all flushed. */
     public void deleteSettled() throws IOException {
         long settled = home.settled();
         for (String file : List.copyOf(ends.keySet())) {

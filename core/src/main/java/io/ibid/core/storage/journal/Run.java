@@ -12,8 +12,8 @@ import io.ibid.core.storage.file.FlippedBit;
 record Run(String file, long at, long first, long behind, long certain, long groupStart, int flippedBit) {
 
     /**
-     * The run of the whole block at {@code offset} of the array. An fsync ends a group, so the first uncertain block
-     * begins one.
+     * Returns the run of the whole block at {@code offset} of the array. An fsync ends a group, so the first uncertain
+     * block begins one.
      */
     static Run ofBlock(String file, long at, byte[] blocks, int offset, int flippedBit) {
         long number = Block.number(blocks, offset);

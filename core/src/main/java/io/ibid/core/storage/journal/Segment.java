@@ -7,13 +7,16 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * One file of a journal. It is filled with zeros ahead of what is written, and used again later: overwriting what is
- * there spares the disk the file's length and the map of its blocks, which takes a third of the time of a sync. For
- * whoever writes.
+ * One file of a journal. It is filled with zeros ahead of the writes, and reused later. Overwriting allocated space
+ * spares the disk an update of the file's length and block map, which takes a third of the time of an fsync. Confined
+ * to the thread that writes the journal.
  */
 final class Segment {
 
-    /** What the system writes whole; behind the end of a write it would first have to read the rest from the disk. */
+    /**
+     * The system's page size. Writes are padded to it, or the system would first read the rest of the page from the
+     * disk.
+     */
     static final int PAGE_BYTES = 4 << 10;
 
     /** The journal leaves this much of the disk free, for the small files that an fsync updates. */
@@ -28,15 +31,15 @@ final class Segment {
     private final long bytesMax;
     private boolean isNew = true;
     private long used;
-    /** The length of the file. Volatile for {@link #force}, which runs beside writes. */
+    /** The length of the file. Volatile for {@link #force}, which runs concurrently with writes. */
     private volatile long filled;
     /** The position at which the next segment begins; known once there is one. */
     long behind;
 
     /**
-     * Makes a file.
+     * Creates a file.
      *
-     * @param bytesMax up to where zeros are written ahead; the file may become longer
+     * @param bytesMax the length up to which zeros are written ahead; the file may become longer
      */
     Segment(Folder folder, String name, long bytesMax) throws IOException {
         this.folder = folder;
@@ -53,12 +56,12 @@ final class Segment {
         return DiskThreshold.JOURNAL_FILE_BYTES.observe(used >= bytesMax);
     }
 
-    /** True when something uncommonly large has made it so long that it should not be kept. */
+    /** Whether an unusually large write has made the file too long to reuse. */
     boolean isOversized() {
         return DiskThreshold.JOURNAL_OVERSIZE_FACTOR.isExceededBy(Math.ceilDiv(filled, bytesMax));
     }
 
-    /** The offset of the next write. */
+    /** Returns the offset of the next write. */
     long used() {
         return used;
     }
@@ -68,14 +71,14 @@ final class Segment {
         used = offset;
     }
 
-    /** How many more bytes can be written without extending the file. */
+    /** Returns how many more bytes can be written without extending the file. */
     long room() {
         return filled - used;
     }
 
     /**
-     * Allocates space for so many more bytes. A full file is about to be replaced by the next, so then the disk is only
-     * checked.
+     * Allocates space for this many more bytes. A full file is about to be replaced by the next, so then the disk is
+     * only checked.
      */
     void reserve(long bytes) throws IOException {
         if (bytes <= room()) {
@@ -97,7 +100,7 @@ final class Segment {
         return Math.ceilDiv(offset, PAGE_BYTES) * PAGE_BYTES;
     }
 
-    /** Appends blocks; {@code blocks} has space for a page behind them. */
+    /** Appends blocks. The array must have space for one more page after them. */
     void write(byte[] blocks, int length) throws IOException {
         long end = pageEnd(used + length);
         int whole = Math.toIntExact(end - used);
@@ -130,7 +133,7 @@ final class Segment {
         }
     }
 
-    /** Returns once everything is on disk that was written before, with a length that the file keeps from now on. */
+    /** Fsyncs all earlier writes, and returns a length that the file will keep from now on. */
     long force() throws IOException {
         long length = filled;
         handle.force();

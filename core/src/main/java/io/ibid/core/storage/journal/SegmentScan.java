@@ -13,7 +13,7 @@ import java.util.List;
 final class SegmentScan {
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** So many bad blocks of a file are searched for a flipped bit. More suggest damage of another kind. */
+    /** At most this many bad blocks of a file are searched for a flipped bit. More suggest damage of another kind. */
     private static final int SEARCHED_BLOCKS = 16;
 
     final String name;
@@ -67,12 +67,12 @@ final class SegmentScan {
         return Math.toIntExact(offset / Block.BYTES);
     }
 
-    /** How many bad blocks follow each other from this offset on. */
+    /** Returns the number of consecutive bad blocks at this offset. */
     int badBlocksAt(long offset) {
         return bad.nextClearBit(index(offset)) - index(offset);
     }
 
-    /** All blocks before this one were on the disk when the file was last written. */
+    /** Returns the block before which all blocks were durable when the file was last written. */
     long certain() {
         return runs.stream().mapToLong(Run::certain).reduce(0, Math::max);
     }

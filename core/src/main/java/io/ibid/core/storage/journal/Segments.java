@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a journal in flight, which take turns. For whoever writes. */
+/** The open files of a journal, which are used in rotation. Confined to the thread that writes the journal. */
 final class Segments {
 
     static final String PREFIX = "journal-";
@@ -30,7 +30,7 @@ final class Segments {
         this.home = home;
     }
 
-    /** The journal's files in the folder. Earlier versions wrote {@code .log}, which invites log cleaners. */
+    /** Returns the journal's files in the folder. Earlier versions wrote {@code .log}, which invites log cleaners. */
     static List<String> names(Folder folder) throws IOException {
         return folder.names().stream()
                 .filter(name ->
@@ -38,16 +38,16 @@ final class Segments {
                 .toList();
     }
 
-    /** Release 0.1.0 noted no lengths. */
+    /** Whether release 0.1.0 wrote the file. That release recorded no lengths. */
     static boolean isOfFirstRelease(String name) {
         return name.endsWith(".log");
     }
 
     /**
-     * The file to write to.
+     * Returns the file to write to.
      *
-     * @param position of what comes next
-     * @param isAllDurable whether everything before it is on disk, so that another file may be begun
+     * @param position the position of the next entry
+     * @param isAllDurable whether all earlier entries are durable, so that another file may be begun
      */
     Segment at(long position, boolean isAllDurable) throws IOException {
         Segment segment = current();
@@ -62,7 +62,7 @@ final class Segments {
         return segment;
     }
 
-    /** The file that was written last, or a new one. */
+    /** Returns the file that was written last, or a new one. */
     Segment current() throws IOException {
         if (current == null) {
             current = make();
@@ -95,7 +95,7 @@ final class Segments {
         return new Segment(folder, PREFIX + ++made + ".wal", fileBytes);
     }
 
-    /** Closes the files; with that, a new beginning can be made. */
+    /** Closes the files. The next write begins a new one. */
     void close() throws IOException {
         if (current != null) {
             full.add(current);

@@ -1,8 +1,8 @@
 /**
- * A write-ahead log: what was appended is durable after a {@link io.ibid.core.storage.journal.Journal#sync}, until it
- * has found its place in files of its own.
+ * A write-ahead log. An appended entry is durable after a {@link io.ibid.core.storage.journal.Journal#sync}, and is
+ * kept until its owner has flushed it to other files.
  *
- * <p>Knows nothing of what the entries mean. Its files are described in docs/internals/journal.md, byte by byte.
+ * <p>The entries are opaque to the journal. docs/internals/journal.md describes its files byte by byte.
  */
 @NullMarked
 package io.ibid.core.storage.journal;

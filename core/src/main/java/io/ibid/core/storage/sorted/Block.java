@@ -73,7 +73,7 @@ final class Block {
         return suffixOffset(start) + suffixLength(start);
     }
 
-    /** A copy of the value, or {@link Memtable#TOMBSTONE}. */
+    /** Returns a copy of the value, or {@link Memtable#TOMBSTONE}. */
     byte[] value(int entry) {
         return isTombstone(entry) ? Memtable.TOMBSTONE : Arrays.copyOfRange(bytes, valueOffset(entry), end(entry));
     }
@@ -84,7 +84,7 @@ final class Block {
         return entry < 0 ? null : value(entry);
     }
 
-    /** The entry with this key; if it is absent, {@code -1 -} where it would be. */
+    /** Returns the index of the entry with this key, or {@code -(insertion point) - 1} if it is absent. */
     private int find(byte[] key) {
         int order = Arrays.compareUnsigned(bytes, 0, prefixLength, key, 0, Math.min(prefixLength, key.length));
         if (order != 0) {
@@ -109,7 +109,7 @@ final class Block {
         return -1 - low;
     }
 
-    /** The first entry whose key is not less, or {@link #size}. */
+    /** Returns the index of the first key that is not less than this one, or {@link #size}. */
     int ceiling(byte[] key) {
         int at = find(key);
         return at < 0 ? -1 - at : at;

@@ -35,7 +35,7 @@ final class BlockBuilder {
         return keys.size();
     }
 
-    /** About the block's size if its keys share no prefix. */
+    /** Returns the block's approximate size, assuming that its keys share no prefix. */
     int bytes() {
         return bytes;
     }

@@ -12,15 +12,15 @@ final class BlockCache {
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
     /**
-     * A full cache takes one data block in so many: reads of much more than it holds would replace all of it for
-     * nothing.
+     * A full cache admits one in this many data blocks. Otherwise reads of much more than it holds would replace all
+     * blocks for nothing.
      */
     private static final int ADMISSION_INTERVAL = 16;
 
-    /** Indexes and filters leave one part in so many to data. */
+    /** Indexes and filters leave one part in this many to data. */
     private static final int DATA_SHARE = 8;
 
-    /** Readers find it in its slot without synchronization, which its final fields allow. */
+    /** A cached block. Readers find it in its slot without synchronization, which its final fields allow. */
     static final class Entry {
         private final @Nullable Entry[] slots;
         private final int slot;
@@ -113,7 +113,7 @@ final class BlockCache {
         trim();
     }
 
-    /** Evicts what the budget no longer allows. */
+    /** Evicts the blocks that the budget no longer allows. */
     synchronized void trim() {
         long limit = options.cacheLimit();
         isFull = data.bytes + metadata.bytes > limit - limit / 16;

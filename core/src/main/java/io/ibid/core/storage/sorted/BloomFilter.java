@@ -10,7 +10,7 @@ final class BloomFilter {
     private long[] hashes = new long[256];
     private int size;
 
-    /** FNV-1a, with a final mix that spreads the last bytes. */
+    /** Computes FNV-1a, with a final mix that spreads the last bytes. */
     static long hash(byte[] key) {
         long hash = 0xcbf29ce484222325L;
         for (byte next : key) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Decides whether a merge of dead data pays. A few small tombstones can hide most of a store's bytes, so this samples
- * entries at even distances in the files, and looks whether a newer layer hides them.
+ * entries at even distances in the files, and checks whether a newer layer hides them.
  */
 final class DeadData {
     private static final int SAMPLES = 128;
@@ -64,8 +64,8 @@ final class DeadData {
                 own += table.tombstones;
             }
             bytes += runs.get(i).bytes;
-            // Those of its oldest run hide entries outside the merge. If they counted, the merge would be repeated
-            // without end.
+            // The tombstones of the oldest merged run hide entries outside the merge. If they counted, the merge would
+            // be repeated without end.
             long tombstones = newerTombstones + (i == 0 ? own : 0);
             if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(tombstones)
                     && 4 * tombstones >= entries

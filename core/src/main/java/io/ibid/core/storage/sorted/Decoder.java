@@ -2,7 +2,7 @@ package io.ibid.core.storage.sorted;
 
 import java.util.Arrays;
 
-/** Reads what an {@link Encoder} wrote. The bytes have passed their checksum. */
+/** Reads the output of an {@link Encoder}. The bytes have passed their checksum. */
 final class Decoder {
     private final byte[] bytes;
     private int at;

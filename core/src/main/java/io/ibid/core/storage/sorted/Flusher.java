@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * pieces until the last one is committed.
  */
 final class Flusher {
-    /** What an entry takes besides its key and its value: its length, its offset, and its bits in the filter. */
+    /** The least size of an entry without its key and value: its length, its offset, and its bits in the filter. */
     private static final int ENTRY_BYTES_MIN = 4;
 
     private record Replayed(Batch batch, LogPosition end) {}
@@ -37,10 +37,12 @@ final class Flusher {
     /** The replayed batches that no table holds yet. No write follows them before all are flushed. */
     private final List<Replayed> replayed = new ArrayList<>();
 
-    /** Null while the replay still reads them. */
+    /** Null while the replay still reads the files. */
     private @Nullable RecoveredFiles recoveredFiles;
 
-    /** Of the last table that may not have fitted, so that its retries cost nothing until enough is free. */
+    /**
+     * The least size of the last table that may not have fitted, so that its retries cost nothing until enough is free.
+     */
     private @Nullable LeastSize leastSize;
 
     Flusher(TableFiles tables, Head head, Catalog catalog, OldSnapshots oldSnapshots) {
@@ -64,7 +66,10 @@ final class Flusher {
         recoveredFiles = files;
     }
 
-    /** Freezes the active memtable, after flushing the one before it if the background has not. For the writer. */
+    /**
+     * Freezes the active memtable, after flushing the one before it if the background has not. Only the writer calls
+     * this.
+     */
     synchronized void freeze(LogPosition position) throws IOException {
         flush();
         head.freeze();
@@ -105,7 +110,10 @@ final class Flusher {
         }
     }
 
-    /** A piece ends with the first batch behind a file, so that the manifest's position lies in a file that stays. */
+    /**
+     * Returns the end of the next piece. That is the first batch after a file's end, so that the manifest's position
+     * lies in a file that stays.
+     */
     private LogPosition endOfPiece(long fileEnd, LogPosition memtableEnd) {
         for (Replayed next : replayed) {
             if (next.end.offset() > fileEnd && next.end.offset() < memtableEnd.offset()) {

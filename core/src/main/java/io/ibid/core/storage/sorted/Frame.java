@@ -26,7 +26,7 @@ record Frame(long offset, int length) {
         return offset + length;
     }
 
-    /** A large data block has only one entry, whose key is therefore in the index. */
+    /** Whether this is a large data block. Such a block has only one entry, whose key is therefore in the index. */
     boolean isLarge() {
         return length > LARGE_BYTES;
     }

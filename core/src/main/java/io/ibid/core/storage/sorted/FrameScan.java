@@ -19,7 +19,7 @@ final class FrameScan {
     private static final int CORRECTED_FRAME_BYTES = 8 << 10;
 
     /**
-     * A stretch of the file.
+     * A range of the file.
      *
      * @param frame null if no valid header begins it
      * @param block null unless it is an intact data block

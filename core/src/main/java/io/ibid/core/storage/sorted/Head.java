@@ -25,7 +25,7 @@ final class Head {
     private volatile View view = new View(0, 0, Memtable.EMPTY, Memtable.EMPTY, new Version(List.of()));
     private volatile boolean isClosed;
 
-    /** The snapshots that kept a flushed memtable at the last count, and what these take. */
+    /** The snapshots that kept a flushed memtable at the last count. */
     private final Set<SortedSnapshot> retainers = new LinkedHashSet<>();
 
     private volatile long retainedBytes;
@@ -35,12 +35,12 @@ final class Head {
         this.memory = memory;
     }
 
-    /** A merge may delete its files at any time. To read them, use {@link #retain}. */
+    /** Returns the newest view. A merge may delete its files at any time, so use {@link #retain} to read them. */
     View view() {
         return view;
     }
 
-    /** The caller releases the view's version. */
+    /** Returns the newest view, whose version the caller must release. */
     synchronized View retain() {
         view.version().retain();
         return view;
@@ -67,8 +67,8 @@ final class Head {
     }
 
     /**
-     * Takes over a version. Snapshots with the same content move to it: a database always holds a snapshot of its last
-     * commit, which would otherwise keep merged files on the disk until the next commit.
+     * Installs a version, and takes ownership of it. Snapshots with the same data move to it. A database always holds a
+     * snapshot of its last commit, which would otherwise keep merged files on the disk until the next commit.
      */
     synchronized void install(Version version, Cause cause) {
         View old = view;
@@ -86,7 +86,7 @@ final class Head {
         countRetained();
     }
 
-    /** The result of the last {@link #countRetained}. */
+    /** Returns the result of the last {@link #countRetained}. */
     long retainedBytes() {
         return retainedBytes;
     }
@@ -114,8 +114,8 @@ final class Head {
     }
 
     /**
-     * The snapshots that keep flushed memtables, grouped by their oldest one. Groups and snapshots are ordered oldest
-     * first.
+     * Returns the snapshots that keep flushed memtables, grouped by their oldest one. Groups and snapshots are ordered
+     * oldest first.
      */
     synchronized Collection<List<SortedSnapshot>> snapshotsByOldestMemtable() {
         Map<Long, List<SortedSnapshot>> groups = new TreeMap<>();
@@ -152,7 +152,7 @@ final class Head {
                 && generation < newest.generation() - (newest.frozen().weight() > 0 ? 1 : 0);
     }
 
-    /** Oldest first. */
+    /** Returns the open snapshots, oldest first. */
     synchronized List<SortedSnapshot> snapshots() {
         return new ArrayList<>(snapshots);
     }

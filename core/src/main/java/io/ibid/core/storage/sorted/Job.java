@@ -16,7 +16,7 @@ final class Job {
         this.task = task;
     }
 
-    /** Does nothing if the task is waiting already. */
+    /** Does nothing if the task is already waiting. */
     void schedule(long delayMs) {
         if (task != null && !isScheduled.get() && isScheduled.compareAndSet(false, true)) {
             background.schedule(delayMs, this::run);

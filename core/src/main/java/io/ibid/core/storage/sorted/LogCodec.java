@@ -24,7 +24,7 @@ final class LogCodec {
         this.position = position;
     }
 
-    /** Behind the last entry that was appended or opened. */
+    /** Returns the position after the last entry that was appended or opened. */
     LogPosition position() {
         return position;
     }
@@ -49,8 +49,8 @@ final class LogCodec {
     }
 
     /**
-     * For a salvage: as {@link #open}, if up to so many entries before this one are lost. It tries each of their
-     * counts.
+     * As {@link #open}, for a salvage, when up to {@code lostEntriesMax} entries before this one are lost. Tries each
+     * possible number.
      */
     @Nullable
     Batch openBehindGap(byte[] entry, long end, long lostEntriesMax) {

@@ -29,7 +29,7 @@ final class ManifestFiles {
     private static final int BYTES_MAX = 16 << 20;
 
     /**
-     * The content of one file. The first copy of a manifest has an even sequence number, and the second has the next.
+     * The manifest in one file. The first copy of a manifest has an even sequence number, and the second has the next.
      */
     record Copy(long sequence, Manifest manifest) {
         static final Copy UNREADABLE = new Copy(0, Manifest.EMPTY);
@@ -80,7 +80,10 @@ final class ManifestFiles {
         return newer.manifest;
     }
 
-    /** A crash during an earlier creation leaves at most the first file unreadable, and no other file. */
+    /**
+     * Creates both files in a folder without a store. A crash during an earlier creation leaves at most the first file
+     * unreadable, and no other file.
+     */
     private void create() throws IOException {
         if (folder.names().contains(NAMES.get(1))
                 || !TableName.in(folder).isEmpty()
@@ -100,7 +103,7 @@ final class ManifestFiles {
         }
     }
 
-    /** Changes no file. */
+    /** Reads one copy, without changing any file. */
     Copy read(int copy) throws IOException {
         String name = NAMES.get(copy);
         if (!folder.names().contains(name)) {
@@ -146,14 +149,17 @@ final class ManifestFiles {
         }
     }
 
-    /** If this throws, the next opening may find this manifest or the one before. */
+    /** Writes both copies. If this throws, the next opening may find this manifest or the one before. */
     void write(Manifest manifest) throws IOException {
         sequence |= 1;
         writeNext(manifest);
         writeNext(manifest);
     }
 
-    /** Pads to the file's length, so that a full disk rarely matters and no byte of an older manifest stays. */
+    /**
+     * Writes one copy. It is padded to the file's length, so that a full disk rarely matters and no byte of an older
+     * manifest stays.
+     */
     private void writeNext(Manifest manifest) throws IOException {
         Encoder plain = new Encoder(PAGE_BYTES).number(FORMAT).number(++sequence);
         manifest.encode(plain);

@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
  * key joins the output unchanged.
  */
 final class Merge implements AutoCloseable {
-    /** A table below this part of the target size is rewritten in any case, so that small files do not pile up. */
+    /**
+     * A table smaller than the target size divided by this is rewritten in any case, so that small files do not pile
+     * up.
+     */
     private static final int SMALL_TABLE_DIVISOR = 4;
 
-    /**
-     * A merge that has not finished keeps none of the last so many free bytes: the writes that evict data need them.
-     */
+    /** An unfinished merge leaves this much of the disk free, because the writes that evict data need it. */
     private static final int RESERVED_BYTES = 16 << 20;
 
     private final TableFiles tables;
@@ -35,17 +36,17 @@ final class Merge implements AutoCloseable {
     private final List<Table> output = new ArrayList<>();
     private @Nullable TableWriter writer;
 
-    /** By how much its commits may enlarge the store. */
+    /** By how much the merge's commits may enlarge the store. */
     private final long spareBytes;
 
     /** The size at which the output table should end. */
     private long commitAtBytes;
 
-    // Its place in the store's list of runs. Meanwhile only newer runs change.
+    // The index of the first input in the store's list of runs. During the merge only newer runs change.
     private final int start;
     private int end;
 
-    /** @param runs those of the store, up to the newest input */
+    /** @param runs the store's runs, up to the newest input */
     Merge(TableFiles tables, Catalog catalog, List<Run> runs, int start, long tableBytes) {
         this.tables = tables;
         this.catalog = catalog;
@@ -67,7 +68,7 @@ final class Merge implements AutoCloseable {
         sources.seek(Run.LEAST_KEY);
     }
 
-    /** The index of the first newer run. */
+    /** Returns the index of the first newer run. */
     int end() {
         return end;
     }
@@ -100,7 +101,7 @@ final class Merge implements AutoCloseable {
         return true;
     }
 
-    /** The finished output, less the input tables that lie wholly below this key. */
+    /** Returns the size of the finished output, less the input tables that lie wholly below this key. */
     private long growthBytes(byte[] nextKey) {
         return output.stream().mapToLong(Table::bytes).sum()
                 - inputs.stream()
@@ -118,7 +119,7 @@ final class Merge implements AutoCloseable {
         return bytes;
     }
 
-    /** A tombstone is needed only while an older run may have its key. */
+    /** Whether an older run may have the key. Only then is a tombstone needed. */
     private boolean mayHideOlder(byte[] key) {
         long hash = BloomFilter.hash(key);
         for (Run run : older) {

@@ -8,7 +8,7 @@ package io.ibid.core.storage.sorted;
 final class MergeBackoff {
     private static final int REVIEWS_MAX = 64;
 
-    /** Growth by less than this part is noise. */
+    /** Growth by less than one part in this many is noise. */
     private static final int GROWTH_DIVISOR = 8;
 
     private int reviews;

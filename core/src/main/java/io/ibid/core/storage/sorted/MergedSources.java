@@ -16,7 +16,7 @@ final class MergedSources<S extends EntrySource> {
     /** The current key of each source. */
     private final byte[][] keys;
 
-    /** The sources that stand on an entry. */
+    /** The sources that are on an entry. */
     private final int[] heap;
 
     private int size;
@@ -45,12 +45,12 @@ final class MergedSources<S extends EntrySource> {
         return key();
     }
 
-    /** The current key, or null at the end. */
+    /** Returns the current key, or null at the end. */
     byte @Nullable [] key() {
         return size == 0 ? null : keys[heap[0]];
     }
 
-    /** The source of the current entry. */
+    /** Returns the source of the current entry. */
     S source() {
         return sources.get(heap[0]);
     }
@@ -76,7 +76,7 @@ final class MergedSources<S extends EntrySource> {
         return true;
     }
 
-    /** Notes that the current source has moved to this key, or to its end. */
+    /** Records that the current source has moved to this key, or to its end. */
     void replaceTop(byte @Nullable [] key) {
         if (key == null) {
             heap[0] = heap[--size];

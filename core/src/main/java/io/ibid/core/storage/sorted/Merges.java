@@ -57,7 +57,7 @@ final class Merges implements AutoCloseable {
         return isDeferred;
     }
 
-    /** Asks for a merge of all present runs, which leaves no removed or overwritten value. */
+    /** Requests a merge of all present runs, which leaves no removed or overwritten value. */
     void requestFull() {
         fullRequested.incrementAndGet();
     }

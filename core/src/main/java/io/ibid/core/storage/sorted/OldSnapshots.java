@@ -15,7 +15,7 @@ import java.util.Set;
  */
 final class OldSnapshots {
     /**
-     * Each snapshot spills a copy of its memtables. Of more snapshots that keep the same memtable, the oldest expire
+     * Each snapshot spills a copy of its memtables. If more than this many keep the same memtable, the oldest expire
      * instead.
      */
     private static final int SPILLS_PER_MEMTABLE = 8;
@@ -85,7 +85,7 @@ final class OldSnapshots {
         }
     }
 
-    /** The same content without memtables. The caller takes over its version. */
+    /** Returns a view of the same data without memtables. The caller must release its version. */
     private View spilled(View view) throws IOException {
         MergedSources<EntrySource> entries = new MergedSources<>(
                 List.of(view.frozen().entries(false), view.active().entries(false)), false);
@@ -103,8 +103,8 @@ final class OldSnapshots {
     }
 
     /**
-     * Called after flushes and merges. A lone snapshot keeps its files unless they take more than is free, so a backup
-     * survives any merge.
+     * Bounds the files that only old snapshots keep. Called after flushes and merges. A lone snapshot keeps its files
+     * unless they take more than is free, so a backup survives any merge.
      */
     void limitFiles() {
         List<SortedSnapshot> snapshots = head.snapshots();
@@ -120,7 +120,7 @@ final class OldSnapshots {
         expireDownTo(Math.min(allowed, Math.max(LOW_DISK_BYTES, tables.folder.freeBytes())), snapshots, keptBytes);
     }
 
-    /** If the write may have failed for want of space, its next attempt gets that of the old files. */
+    /** Frees the files of old snapshots for the next attempt, if a write may have failed for lack of space. */
     void onWriteFailed() {
         List<SortedSnapshot> snapshots = head.snapshots();
         long keptBytes = keptFileBytes(snapshots);
@@ -143,7 +143,7 @@ final class OldSnapshots {
         tables.deleteDiscarded();
     }
 
-    /** The size of the tables that these snapshots have and the store does not. */
+    /** Returns the size of the tables that these snapshots have and the store does not. */
     private long keptFileBytes(List<SortedSnapshot> snapshots) {
         Set<Version> versions = new LinkedHashSet<>();
         snapshots.forEach(snapshot -> snapshot.views().forEach(view -> versions.add(view.version())));

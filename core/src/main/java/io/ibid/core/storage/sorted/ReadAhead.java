@@ -13,7 +13,7 @@ final class ReadAhead {
     private byte[] sealed = EMPTY;
     private byte[] plain = EMPTY;
 
-    // The part of a file that is in sealed.
+    // The table of which a range is in the buffer {@code sealed}.
     private @Nullable Table table;
     private long from;
     private long to;

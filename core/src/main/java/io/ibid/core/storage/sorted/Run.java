@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 final class Run {
     static final byte[] LEAST_KEY = {};
 
-    /** What the manifest records. */
+    /** The manifest's record of a run. */
     @SuppressWarnings("ArrayRecordComponent")
     record Descriptor(byte[] floor, List<Table.Descriptor> tables) {}
 
-    /** Entries below this key do not count: a merge has taken them over. */
+    /** Entries below this key do not count: a merge has moved them to its output. */
     final byte[] floor;
 
     final List<Table> tables;
@@ -47,7 +47,7 @@ final class Run {
                 floor, tables.stream().map(table -> table.descriptor).toList());
     }
 
-    /** The first table with a key at or above this one, or the count of tables. */
+    /** Returns the index of the first table with a key at or above this one, or the number of tables. */
     int tableOf(byte[] key) {
         return SortedArrays.ceiling(lastKeys, key);
     }
@@ -56,7 +56,7 @@ final class Run {
         return floor.length > 0 && Arrays.compareUnsigned(key, floor) < 0;
     }
 
-    /** This run without the keys below this one. It may have no table left. */
+    /** Returns this run without the keys below this one. It may have no table left. */
     Run from(byte[] key) {
         return hides(key) ? this : new Run(key, tables.subList(tableOf(key), tables.size()));
     }
@@ -67,13 +67,13 @@ final class Run {
         return at == lastKeys.length || hides(key) ? null : tables.get(at).get(key, hash);
     }
 
-    /** False if it certainly has no entry with this key. Reads at most a filter. */
+    /** Returns false if the run certainly has no entry with this key. Reads at most a filter. */
     boolean mayContain(byte[] key, long hash) {
         int at = tableOf(key);
         return at < lastKeys.length && !hides(key) && tables.get(at).mayContain(key, hash);
     }
 
-    /** The difference of two ranks is the count of entries between their keys. */
+    /** Returns a rank, such that the difference of two ranks is the number of entries between their keys. */
     long rank(byte[] key) {
         byte[] visible = hides(key) ? floor : key;
         int at = tableOf(visible);
@@ -84,7 +84,7 @@ final class Run {
         return rank;
     }
 
-    /** False if it certainly has no key with {@code from <= key < to}. Reads no block. */
+    /** Returns false if the run certainly has no key with {@code from <= key < to}. Reads no block. */
     boolean overlaps(byte[] from, byte @Nullable [] to) {
         int at = tableOf(from);
         return at < lastKeys.length

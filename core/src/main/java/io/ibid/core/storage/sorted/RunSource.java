@@ -136,7 +136,7 @@ final class RunSource implements EntrySource {
         return direction < 0 && run.hides(key) ? null : key;
     }
 
-    /** The size of the current value, for which a large block is not read. */
+    /** Returns the size of the current value, for which a large block is not read. */
     int approximateValueLength() {
         return block.size() == 0 ? Table.frame(index, place).length() : valueLength();
     }

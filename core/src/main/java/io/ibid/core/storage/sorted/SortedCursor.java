@@ -46,7 +46,7 @@ final class SortedCursor implements Cursor {
         position = reverse ? to : from;
     }
 
-    /** Takes over one use of the view's version. */
+    /** Attaches the cursor to a view, and takes ownership of one reference to its version. */
     Layers attach(View view) {
         Layers attached = new Layers(view, view.sources(from, to, reverse));
         layers = attached;

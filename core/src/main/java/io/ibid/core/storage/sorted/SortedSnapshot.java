@@ -23,10 +23,10 @@ final class SortedSnapshot implements Snapshot {
 
     private volatile boolean mayExpire;
 
-    /** What was short when it expired. Null unless it has expired and is not closed yet. */
+    /** The resource that was short when the snapshot expired. Null unless it has expired and is not closed yet. */
     private volatile @Nullable String expiredFor;
 
-    /** Takes over one use of the view's version. */
+    /** Takes ownership of one reference to the view's version. */
     SortedSnapshot(Head head, View view) {
         this.head = head;
         this.view = view;
@@ -42,10 +42,10 @@ final class SortedSnapshot implements Snapshot {
     }
 
     /**
-     * Lets go of the old view, and makes the cursors let go of theirs.
+     * Releases the old view, and detaches the cursors from theirs.
      *
-     * @param next replaces {@code old} if that is still the view; its version is taken over in any case. Null to keep
-     *     the view
+     * @param next replaces {@code old} if that is still the view; null keeps the view. The snapshot takes ownership of
+     *     its version in any case
      */
     synchronized void relocate(View old, @Nullable View next) {
         if (next != null) {
@@ -56,7 +56,7 @@ final class SortedSnapshot implements Snapshot {
         cursors.forEach(SortedCursor::detach);
     }
 
-    /** Its view, and those of its cursors, which may be older ones with the same content. */
+    /** Returns the snapshot's view and those of its cursors, which may be older views of the same data. */
     synchronized List<View> views() {
         List<View> views = new ArrayList<>(1);
         if (view != null) {
@@ -80,7 +80,7 @@ final class SortedSnapshot implements Snapshot {
         return mayExpire;
     }
 
-    /** Returns false if that is not allowed. */
+    /** Expires the snapshot, and returns false if that is not allowed. */
     synchronized boolean expire(String resource) {
         if (mayExpire && view != null) {
             expiredFor = resource;
@@ -98,7 +98,7 @@ final class SortedSnapshot implements Snapshot {
         return current;
     }
 
-    /** The caller releases the view's version. */
+    /** Returns the view, whose version the caller must release, or null if the snapshot is closed or expired. */
     synchronized @Nullable View retainIfOpen() {
         return view == null ? null : retain();
     }

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends one array for a block, so that most reads allocate nothing. A thread that finds it taken gets a new one.
+ * Lends one array for a block, so that most reads allocate nothing. A thread that finds it in use gets a new one.
  * Thread-safe.
  */
 final class SpareBuffer {

@@ -7,11 +7,11 @@ import io.ibid.core.threshold.TableThreshold;
 import java.util.function.Consumer;
 
 /**
- * What a {@link SortedStorage} needs besides its folder. Only the cipher must be the same at each opening.
+ * The options of a {@link SortedStorage}. Only the cipher must be the same at each opening.
  *
  * @param memtableBytes the size at which a memtable is flushed, unless the memory budget allows less
  * @param memory the account of {@code MemoryUse.STORE}
- * @param warnings takes a sentence about each repair, and each failure that no caller sees
+ * @param warnings receives a sentence about each repair, and each failure that no caller sees
  */
 public record StoreOptions(
         StoreCipher cipher,
@@ -22,15 +22,15 @@ public record StoreOptions(
 
     private static final int MEMTABLE_BYTES_MIN = 128 << 10;
 
-    /** Two memtables may take half of the allowance. */
+    /** Returns the size at which a memtable is flushed. Two memtables may take half of the allowance. */
     long memtableLimit() {
         long affordable = Math.max(MEMTABLE_BYTES_MIN, memory.allowanceBytes() / 4);
         return DiskThreshold.MEMTABLE_BYTES.cap(Math.min(memtableBytes, affordable));
     }
 
     /**
-     * For the memtables that only old snapshots keep: four of them, and more where many stores make the memtables
-     * small.
+     * Returns the limit for the memtables that only old snapshots keep: four memtables, or more if many stores make
+     * them small.
      */
     long retainedLimit() {
         return Math.max(memory.allowanceBytes(), memory.shareBytes() / 8);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Table {
     private static final int PARTITION_OVERHEAD_BYTES = 96;
 
-    /** What the manifest records. The root is the last frame of the file. */
+    /** The manifest's record of a table. The root is the last frame of the file. */
     @SuppressWarnings("ArrayRecordComponent")
     record Descriptor(TableName name, byte[] salt, Frame root) {}
 
@@ -37,7 +37,7 @@ final class Table {
     private final Partition[] partitions;
     private final BlockCache.@Nullable Entry[] slots;
 
-    /** The versions that contain it. */
+    /** The number of versions that contain this table. */
     private final AtomicInteger references = new AtomicInteger();
 
     Table(TableFiles files, Descriptor descriptor, TableHandle file, FileCipher cipher) {
@@ -65,7 +65,7 @@ final class Table {
         return descriptor.root.end();
     }
 
-    /** The memory that it takes outside the cache. */
+    /** Returns the memory that the table takes outside the cache. */
     long residentBytes() {
         return descriptor.root.length() + (long) PARTITION_OVERHEAD_BYTES * partitions.length + 4L * slots.length;
     }
@@ -74,7 +74,7 @@ final class Table {
         return partitions.length;
     }
 
-    /** The first partition that has a key at or above this one, which is at most {@link #lastKey}. */
+    /** Returns the first partition that has a key at or above this one, which is at most {@link #lastKey}. */
     int partitionOf(byte[] key) {
         return SortedArrays.ceiling(lastKeys, key);
     }
@@ -98,7 +98,7 @@ final class Table {
         return value;
     }
 
-    /** Asks only the filter, for a key that is at most {@link #lastKey}. */
+    /** Checks only the filter, for a key that is at most {@link #lastKey}. */
     boolean mayContain(byte[] key, long hash) {
         return mayContain(partitions[partitionOf(key)], hash);
     }
@@ -107,7 +107,7 @@ final class Table {
         return BloomFilter.mayContain(metadata(partition.filter, partition.firstSlot + 1), hash);
     }
 
-    /** How many entries lie below a key that is at most {@link #lastKey}. */
+    /** Returns the number of entries below a key that is at most {@link #lastKey}. */
     long rank(byte[] key) {
         int partition = partitionOf(key);
         Block index = index(partition);
@@ -117,7 +117,7 @@ final class Table {
         return value.number() + block(partition, index, place).ceiling(key);
     }
 
-    /** The key of the entry at about this offset of the file. */
+    /** Returns the key of the entry at about this offset of the file. */
     byte[] keyAt(long offset) {
         int partition = 0;
         while (partition + 1 < partitions.length && partitions[partition].index.offset() <= offset) {
@@ -137,7 +137,10 @@ final class Table {
         return block.key(entry);
     }
 
-    /** Maps the last key of each data block to its frame and to the count of the entries before it. */
+    /**
+     * Returns a partition's index, which maps the last key of each data block to its frame and to the number of entries
+     * before it.
+     */
     Block index(int partition) {
         Partition wanted = partitions[partition];
         byte[] bytes = metadata(wanted.index, wanted.firstSlot);
@@ -163,7 +166,7 @@ final class Table {
         return bytes == null ? null : new Block(bytes, bytes.length);
     }
 
-    /** Returns a data block if the cache has it or takes it. */
+    /** Returns a data block if the cache has it or admits it. */
     private @Nullable Block blockIfAdmitted(int partition, Block index, int place) {
         Block cached = cachedBlock(partition, place);
         if (cached != null || !files.cache.admits(frame(index, place))) {
@@ -231,7 +234,10 @@ final class Table {
         }
     }
 
-    /** Only a salvage needs the salt at the start of the file, so no other read would notice its damage. */
+    /**
+     * Verifies the salt at the start of the file. Only a salvage needs that salt, so no other read would notice its
+     * damage.
+     */
     void checkSalt() {
         byte[] salt = new byte[StoreCipher.SALT_BYTES];
         read(0, salt, salt.length);

@@ -97,7 +97,7 @@ final class TableFiles implements AutoCloseable {
         return table;
     }
 
-    /** Deletes a table soon that no manifest names and no reader uses. Does not block. */
+    /** Schedules the deletion of a table that no manifest names and no reader uses. Does not block. */
     void discard(Table table) {
         discarded.add(table);
         deletion.schedule(0);

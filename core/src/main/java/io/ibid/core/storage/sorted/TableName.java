@@ -20,7 +20,7 @@ record TableName(long recency, long number) {
 
     private static final String SUFFIX = ".table";
 
-    /** The tables in a folder, oldest first. */
+    /** Returns the tables in a folder, oldest first. */
     static List<TableName> in(Folder folder) throws IOException {
         List<TableName> names = new ArrayList<>();
         for (String file : folder.names()) {

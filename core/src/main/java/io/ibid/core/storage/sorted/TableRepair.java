@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * new table.
  */
 final class TableRepair {
-    /** So many frames are searched in vain for a flipped bit. */
+    /** The search for flipped bits stops after this many failures. */
     private static final int FAILED_CORRECTIONS_MAX = 2;
 
     private static final int CORRECTIONS_MAX = 16;
@@ -65,7 +65,10 @@ final class TableRepair {
         return isWhole(table);
     }
 
-    /** With a key, each bit would cost a decryption, and a block up to ten seconds. */
+    /**
+     * Whether to search for another flipped bit. With a key, each bit would cost a decryption, and a block up to ten
+     * seconds.
+     */
     private boolean mayCorrect() {
         return cipher.equals(StoreCipher.NONE)
                 && corrections < CORRECTIONS_MAX
@@ -140,7 +143,8 @@ final class TableRepair {
     }
 
     /**
-     * Without a key, a table of another history has valid frames, and only lacks the root that the manifest expects.
+     * Whether the report already names the file. It may not, because without a key a table of another history has valid
+     * frames, and only lacks the root that the manifest expects.
      */
     private boolean isAccountedFor(String name) {
         return report.sentences().stream().anyMatch(sentence -> sentence.startsWith("the file " + name + " "));

@@ -50,7 +50,7 @@ final class TableWriter implements AutoCloseable {
         file = files.folder.open(name.file());
     }
 
-    /** Adds the entry on which the source stands. */
+    /** Adds the source's current entry. */
     void add(byte[] key, EntrySource source) throws IOException {
         add(
                 key,

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole content of a store, in layers from the newest to the oldest.
+ * All data of a store, in layers from the newest to the oldest.
  *
- * @param sequence counts writes: views with the same sequence have the same content, however it is laid out
+ * @param sequence counts writes: views with the same sequence have the same data, however it is laid out
  * @param generation counts freezes, and so names the active memtable. The frozen one has the number before it
  * @param frozen the memtable that is being flushed, or an empty one
  */
@@ -33,7 +33,7 @@ record View(long sequence, long generation, Memtable active, Memtable frozen, Ve
         return value;
     }
 
-    /** The layers that may have keys in this range. */
+    /** Returns the layers that may have keys in this range. */
     MergedSources<EntrySource> sources(byte[] from, byte @Nullable [] to, boolean reverse) {
         List<EntrySource> sources = new ArrayList<>();
         for (Run run : version.runs) {
@@ -46,7 +46,7 @@ record View(long sequence, long generation, Memtable active, Memtable frozen, Ve
         return new MergedSources<>(sources, reverse);
     }
 
-    /** The entries of all layers in this range. */
+    /** Returns the number of entries that all layers have in this range. */
     long weight(byte[] from, byte[] to) {
         long entries = (long) active.rank(to) - active.rank(from) + frozen.rank(to) - frozen.rank(from);
         for (Run run : version.runs) {

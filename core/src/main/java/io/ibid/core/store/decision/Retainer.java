@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which copies a transaction retains and gives up, and enforces the limit on them. Confined like its
+ * Decides which copies a transaction retains or discards, and enforces the limit on them. Confined like its
  * transaction.
  */
 final class Retainer {
@@ -38,7 +38,7 @@ final class Retainer {
     private final OwnChanges own;
     private final RetainedDocuments stored;
 
-    /** Copies of documents that had none before the transaction. */
+    /** The number of copies added for documents that had none before the transaction. */
     private long added;
 
     private long addedAtSavepoint;
@@ -71,8 +71,8 @@ final class Retainer {
     // ---- retaining
 
     /**
-     * The copy to retain of a document that is being evicted, joined with any copy from an earlier eviction; null if
-     * none is needed.
+     * Returns the copy to retain of a document that is being evicted, joined with any copy from an earlier eviction;
+     * null if none is needed.
      *
      * @param record the document as the transaction sees it
      * @throws IbidException when the limit is reached
@@ -100,22 +100,23 @@ final class Retainer {
         return copy;
     }
 
-    /**
-     * Whether the eviction of the document has undelivered contents to discard, as it has where nothing is retained.
-     */
+    /** Whether evicting the document discards its undelivered blobs, which is so if no copy of it can be retained. */
     boolean discardsContents(Pending pending) {
         return retention.delivery().isExpected(pending.key.collection())
                 ? retention.documentsMax() == 0
                 : !References.of(pending.base).isEmpty();
     }
 
-    /** Whether no remote peer can need the content once a change of this store has dropped its token. */
+    /** Whether no remote peer can need the blob once a change of this store has dropped its token. */
     private boolean endsWithToken(UndeliveredContents.Entry content) {
         DeliveryStatus delivery = retention.delivery();
         return !delivery.isExpected(content.document().collection()) || !delivery.mayHaveLeft(content.commit());
     }
 
-    /** Removes the undelivered contents whose tokens the transaction has dropped, if that needs no delivery. */
+    /**
+     * Returns the removals of the undelivered blobs whose tokens the transaction has dropped, if no remote peer can
+     * need them.
+     */
     List<SidePut> droppedContents(Pending pending) {
         Record after = pending.isChanged() ? pending.record(image) : earlierCopy(pending);
         Set<AttachmentId> before = References.of(pending.base);
@@ -134,7 +135,7 @@ final class Retainer {
                 : pending.base != null && own.isUndelivered(pending.base);
     }
 
-    /** The present user's copy that an earlier eviction of the document has retained; null for none. */
+    /** Returns the present user's copy that an earlier eviction of the document has retained; null for none. */
     @Nullable
     Record earlierCopy(Pending pending) {
         Change.Evict evicted = pending.evicted();
@@ -145,7 +146,7 @@ final class Retainer {
         return copy == null || givenUp.contains(new GivenUp(pending.key, stored.presentUser())) ? null : copy;
     }
 
-    /** Suspends the present user's copy, whose changes end at this commit. */
+    /** Returns the side put that suspends the present user's copy, whose changes end at this commit. */
     SidePut suspension(DocumentKey key, long upTo, boolean wasVisible) {
         Suspension earlier = stored.suspension(stored.presentUser(), key);
         long after = Math.min(retention.delivery().settledUpTo(key), Math.max(0, upTo - 1));
@@ -153,9 +154,9 @@ final class Retainer {
                 .put(image, stored.presentUser(), key);
     }
 
-    // ---- giving up
+    // ---- discarding
 
-    /** Whether the stored document, or the present user's copy of it, has a change that was refused. */
+    /** Whether the stored document, or the present user's copy of it, has a change that a remote peer has rejected. */
     boolean isRefused(Pending pending) {
         Record newest = newest(pending);
         return newest != null
@@ -163,7 +164,10 @@ final class Retainer {
                 && retention.delivery().refusal(newest) != null;
     }
 
-    /** Whether that change cannot arrive under the present login. Without a login, the remote peer's refusal stands. */
+    /**
+     * Whether the rejected change can never arrive under the present login. Without a login, the remote peer's
+     * rejection is final.
+     */
     boolean isRefusedForGood(Pending pending) {
         if (!isRefused(pending)) {
             return false;
@@ -174,7 +178,7 @@ final class Retainer {
         return retention.delivery().isRefusedForGood(Objects.requireNonNull(newest(pending)), isPermitted);
     }
 
-    /** Accepts the contents whose tokens belong to a user's undelivered changes of the document. */
+    /** Returns a filter for the blobs whose tokens belong to a user's undelivered changes of the document. */
     Predicate<UndeliveredContents.Entry> addedByChanges(Pending pending, int user) {
         if (user == presentUser()) {
             Record newest = newest(pending);
@@ -194,7 +198,8 @@ final class Retainer {
     }
 
     /**
-     * The number of the user with this id, or of the present user for null; -1 if the store does not know that user.
+     * Returns the number of the user with this id, or of the present user for null; -1 if the store does not know that
+     * user.
      */
     int user(@Nullable String id) {
         return id == null
@@ -212,7 +217,7 @@ final class Retainer {
     }
 
     /**
-     * Whether a content is a user's work. One without an author belongs to the present user, and to a user whose copy
+     * Whether a blob is a user's work. A blob without an author belongs to the present user, and to any user whose copy
      * refers to it.
      *
      * @param userId null for the present user
@@ -228,7 +233,8 @@ final class Retainer {
     }
 
     /**
-     * Gives up some of the document's undelivered contents, but none of those that another user's version refers to.
+     * Returns the removals of the document's undelivered blobs that match, except those that another user's version
+     * refers to.
      */
     List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredContents.Entry> isMeant) {
         Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()

@@ -57,11 +57,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read-write transaction on the head: decides, statement by statement, what will be written, and reads with its own
- * writes. Nothing is stored before {@link #seal} and {@code Store.write}; dropping it undoes everything.
+ * One read-write transaction on the head. It collects the writes of its statements, and its reads see these writes.
+ * Nothing is stored before {@link #seal} and {@code Store.write}, so abandoning a transaction rolls it back.
  *
- * <p>All that it writes in a document is one event under one dot. Its time is one tick of the hybrid clock, raised for
- * documents that have seen more.
+ * <p>All writes to one document form one event under one dot. The event's time is one tick of the hybrid clock, raised
+ * for documents that have later events.
  *
  * <p>Confined to the holder of the write lock.
  */
@@ -94,7 +94,7 @@ public final class Transaction implements Target {
 
     Transaction(Head head, WriteSettings settings) {
         this.head = head;
-        // Whatever is only decided may still come to nothing, so the real dictionaries must not learn of it.
+        // The transaction may still be rolled back, so new names must not enter the real dictionaries yet.
         this.image = head.image().withNames(head.image().names().overlay());
         this.settings = settings;
         this.writer = new RecordWriter(image.names());
@@ -131,8 +131,8 @@ public final class Transaction implements Target {
     }
 
     /**
-     * Sets who writes from now on. A token that the author adds for a content that it may not have is marked as
-     * unconfirmed.
+     * Sets the permissions of the following writes. If the author adds a token of a blob that it may not read, the
+     * token is marked as unconfirmed.
      */
     public void setAuthor(Permissions permissions) {
         author = permissions;
@@ -150,7 +150,7 @@ public final class Transaction implements Target {
         return told;
     }
 
-    // ---- what statements do
+    // ---- the operations of statements
 
     @Override
     public SystemTarget system() {
@@ -219,7 +219,7 @@ public final class Transaction implements Target {
     private boolean insertInitial(Pending pending, Value.Struct document, TypedFields fields) {
         InitialContent content = new InitialContent();
         fields.insert(content, document);
-        // The event is the same whoever writes it, so a discarded version is no reason for a new author.
+        // The event is the same for every writer, so a discarded version is no reason for a new author.
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), epochAuthor.actor(opening));
         Document target = pending.document(image);
         Edit edit = target.edit(dot, pending.before());
@@ -308,7 +308,7 @@ public final class Transaction implements Target {
         note(pending);
         Change.Evict evicted = pending.evicted();
         if (copy != null) {
-            // What this transaction has written leaves the store with the copy, so the stub must cover it.
+            // The writes of this transaction leave the store with the copy, so the stub must cover them.
             evicted = new Change.Evict(
                     pending.key,
                     stubAfterEviction(pending.stubAfterWrite(epochAuthor), record),
@@ -395,7 +395,10 @@ public final class Transaction implements Target {
         }
     }
 
-    /** Leaves no copy in the stub, with which the next write of the document would bring the evicted changes back. */
+    /**
+     * Evicts a document without keeping a copy in its stub, from which the next write would bring the evicted changes
+     * back.
+     */
     private void evictWithoutTrace(Pending pending, @Nullable Document copy, Change.@Nullable Keep keep) {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
@@ -427,8 +430,8 @@ public final class Transaction implements Target {
     }
 
     /**
-     * An eviction that retains nothing leaves no copy either. Without a remote peer, nobody collects a document's
-     * actors.
+     * Whether the stub may keep a copy. It keeps none if the eviction retains nothing, or if there is no remote peer at
+     * which the document's actors could pile up.
      */
     private boolean mayKeepCopy(Record evicted) {
         return settings.retention().documentsMax() > 0
@@ -436,7 +439,7 @@ public final class Transaction implements Target {
                 && Stubs.hasRemotePeers(image.snapshot());
     }
 
-    // ---- how they do it
+    // ---- helpers
 
     private boolean hideHusks() {
         return settings.reading().hideHusks();
@@ -447,7 +450,7 @@ public final class Transaction implements Target {
         return known == null ? expected.take(key) : known;
     }
 
-    /** Makes the document part of the transaction, and remembers how it was for the last savepoint. */
+    /** Makes the document part of the transaction, and records its state for the last savepoint. */
     private void note(Pending pending) {
         if (sealed) {
             throw new AssertionError("the transaction is sealed");
@@ -480,7 +483,7 @@ public final class Transaction implements Target {
         }
     }
 
-    /** The dot under which this transaction writes the document. */
+    /** Returns the dot under which this transaction writes the document. */
     private Dot event(Pending pending, VersionVector vv) {
         note(pending);
         Dot dot = pending.dot();
@@ -496,8 +499,8 @@ public final class Transaction implements Target {
     }
 
     /**
-     * The evicted events that a rewrite must beat even if the clock was set back since. Those that no peer would accept
-     * count only if they are retained: they are redated together with the rewrite.
+     * Returns the evicted events that a rewrite must supersede, even if the clock was set back since. Events that no
+     * peer would accept count only if they are retained, because they are then redated together with the rewrite.
      */
     private VersionVector forgotten(Pending pending) {
         long ownHlc = pending.stub().ownHlc();
@@ -514,7 +517,7 @@ public final class Transaction implements Target {
         return hlc;
     }
 
-    /** Encodes what a statement has left, for its readers and for apply, and holds it to the limits. */
+    /** Encodes the result of a statement, for later reads and for {@code Apply}, and enforces the size limits. */
     private void written(Pending pending, Document document, String verb) {
         written(pending, document.vv(), writer.encode(document, Arrivals.PENDING, hlc), verb);
     }
@@ -546,7 +549,7 @@ public final class Transaction implements Target {
 
     // ---- the end
 
-    /** What was decided: {@link Change#NOTHING} when nothing was written. The transaction is over. */
+    /** Ends the transaction, and returns its change, or {@link Change#NOTHING} if it wrote nothing. */
     public Change seal() {
         Iterable<Change.DocumentChange> documents = sealDocuments();
         if (!documents.iterator().hasNext()
@@ -578,7 +581,7 @@ public final class Transaction implements Target {
         return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc, epochAuthor));
     }
 
-    /** A content that was given up stays undelivered if the transaction has written its token again. */
+    /** Keeps a discarded blob undelivered if the transaction has written its token again. */
     private void keepRewrittenContents() {
         for (ReferenceTrust.Reference token : UndeliveredContents.removedBy(sidePuts)) {
             Pending pending = pendings.get(token.document());

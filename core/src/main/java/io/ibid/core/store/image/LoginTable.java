@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device's local state says about its logins: who uses it now, and which former users have left retained copies.
- * A user has a small number, under which those copies are stored. The first user has 0, like a store that knows no
- * login. Stateless.
+ * The logins in a device's local state: the present user, and the former users who have left retained copies. Each user
+ * has a small number, under which those copies are stored. The first user has 0, as does a store without any login.
+ * Stateless.
  */
 public final class LoginTable {
-    /** In place of a commit: the present user has not logged out. */
+    /** The value of {@link User#loggedOutAt} for a user who has not logged out. */
     public static final long LOGGED_IN = Long.MAX_VALUE;
 
     /** The id under which a store retains work whose author a salvage has lost. No login has it. */
@@ -70,7 +70,7 @@ public final class LoginTable {
         }
     }
 
-    /** What the keys of all these entries begin with. */
+    /** Returns the key prefixes of all entries about logins. */
     public static List<byte[]> prefixes() {
         return List.of(
                 LocalStateTable.prefix(LOGIN).toByteArray(),
@@ -94,8 +94,8 @@ public final class LoginTable {
     }
 
     /**
-     * The user to whom the device was changed by a commit that a salvage has lost, until that change is repeated; else
-     * null.
+     * Returns the new user of a change of user that a salvage has lost, until that change is repeated. Otherwise
+     * returns null.
      */
     public static @Nullable User lostChange(Image image) {
         return LocalStateTable.get(image.snapshot(), LOGIN, LOST_CHANGE) instanceof Value.Int(long number)
@@ -123,7 +123,7 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, USERS_LOST, commit == null ? null : Value.of(commit.longValue()));
     }
 
-    /** The last commit of the users before the present one; 0 if there were none. */
+    /** Returns the last commit of the users before the present one; 0 if there were none. */
     public static long presentSince(Image image) {
         return LocalStateTable.get(image.snapshot(), LOGIN, TURN) instanceof Value.Int(long commit) ? commit : 0;
     }
@@ -133,8 +133,7 @@ public final class LoginTable {
     }
 
     /**
-     * The write permissions of the logins before the present one; null if the store has only recorded that there were
-     * some.
+     * Returns the write permissions of the earlier logins, or null if the store has only recorded that there were some.
      */
     public static @Nullable List<Value> formerRights(Image image) {
         if (LocalStateTable.get(image.snapshot(), LOGIN, FORMER_RIGHTS) instanceof Value.Array(List<Value> rights)) {
@@ -147,7 +146,7 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, FORMER_RIGHTS, rights);
     }
 
-    /** The user who has logged in last; null before the first login. */
+    /** Returns the user who has logged in last; null before the first login. */
     public static @Nullable User present(Image image) {
         return present(image.snapshot());
     }
@@ -161,13 +160,13 @@ public final class LoginTable {
         return user(name, LocalStateTable.get(snapshot, USERS, name));
     }
 
-    /** What the user who has logged in last may do; everything before the first login. */
+    /** Returns the permissions of the user who has logged in last, or all permissions before the first login. */
     public static Permissions presentPermissions(Image image) {
         User user = present(image);
         return user == null ? Permissions.ALL : Permissions.parse(user.permissions());
     }
 
-    /** The present user, and the former ones who had retained copies at the last change of user. */
+    /** Returns the present user, and the former ones who had retained copies at the last change of user. */
     public static List<User> users(Image image) {
         List<User> users = new ArrayList<>();
         LocalStateTable.list(image.snapshot(), USERS).forEach((name, stored) -> {

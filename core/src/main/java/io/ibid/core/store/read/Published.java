@@ -98,7 +98,8 @@ public final class Published implements AutoCloseable {
     }
 
     /**
-     * Returns what a read-only transaction gets: every mutation is refused with {@code store/transaction-read-only}.
+     * Returns the target of a read-only transaction, which rejects every mutation with
+     * {@code store/transaction-read-only}.
      */
     public Target readOnlyTarget(ReadSettings settings) {
         return new ReadOnlyTarget(source(settings));
