@@ -27,12 +27,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Writes the entries of a file to a database. Documents go in batches. A batch is one transaction, or in an archive one
- * for each set of type declarations, because declarations belong to the statement. Closing it withdraws the attachments
- * whose documents were not written.
+ * Writes the entries of a file to a database, with the documents in batches. A batch is one transaction. In an archive
+ * it is one transaction for each set of type declarations, because declarations belong to the statement. Closing the
+ * writer withdraws the attachments whose documents were not written.
  */
 final class BatchWriter implements AutoCloseable {
-    /** The place in a statement that the user has never seen, with which the database's messages end. */
+    /**
+     * Matches the position at the end of a database's error message. It is removed, because the user has never seen the
+     * statement.
+     */
     private static final Pattern PLACE = Pattern.compile("(?s) \\(line \\d+, column \\d+\\).*");
 
     private final DatabaseClient client;
@@ -41,10 +44,10 @@ final class BatchWriter implements AutoCloseable {
     private final Map<Target, List<Entry.Document>> batch = new LinkedHashMap<>();
     private final Set<Value> batchIds = new HashSet<>();
     private final Set<String> collections = new HashSet<>();
-    /** The attachments whose documents are not written yet, the oldest first. */
+    /** The attachments whose documents are not written yet, oldest first. */
     private final Deque<HeldContent> held = new ArrayDeque<>();
 
-    /** How many of those precede a document of the batch. */
+    /** How many of the held attachments precede a document of the current batch. */
     private int heldForBatch;
 
     private int batchDocuments;
@@ -70,8 +73,8 @@ final class BatchWriter implements AutoCloseable {
     }
 
     private void add(Entry.Attachment attachment) {
-        // A content that no document refers to is deleted after a while, so the documents of earlier ones must not wait
-        // for long.
+        // A blob that no document refers to is deleted after a while, so the documents of earlier attachments must be
+        // written soon.
         if (IMPORT_BATCH_BYTES.isExceededBy(batchBytes + attachment.length())) {
             flush();
         }
@@ -86,7 +89,8 @@ final class BatchWriter implements AutoCloseable {
     }
 
     private void add(Entry.Document document) {
-        // A statement takes each id once. The next statement finds the document like any older one.
+        // One statement may contain each id only once. A repeated id goes into the next statement, where it conflicts
+        // like any existing document.
         if (IMPORT_BATCH_DOCUMENTS.isReachedBy(batchDocuments)
                 || IMPORT_BATCH_BYTES.isExceededBy(batchBytes + document.bytes())
                 || batchIds.contains(document.id())) {
@@ -110,7 +114,7 @@ final class BatchWriter implements AutoCloseable {
         flush();
     }
 
-    /** Writes the documents that wait. */
+    /** Writes the current batch. */
     private void flush() {
         for (Target target : List.copyOf(batch.keySet())) {
             insert(target, Objects.requireNonNull(batch.get(target)));
@@ -165,7 +169,7 @@ final class BatchWriter implements AutoCloseable {
                 .close();
     }
 
-    /** The contents that a written document refers to stay. */
+    /** Withdraws the held attachments. A blob that a written document refers to stays. */
     @Override
     public void close() {
         try {
@@ -177,7 +181,7 @@ final class BatchWriter implements AutoCloseable {
         }
     }
 
-    /** What stays in the database when the import ends here. */
+    /** Describes what stays in the database if the import ends here. */
     String describeKept() {
         if (processed == 0) {
             return "Nothing was imported.";
@@ -192,7 +196,7 @@ final class BatchWriter implements AutoCloseable {
                 + reach;
     }
 
-    /** How many documents the database has taken, or has skipped because they existed. */
+    /** Returns how many documents the database has accepted, or has skipped because they existed. */
     long processed() {
         return processed;
     }

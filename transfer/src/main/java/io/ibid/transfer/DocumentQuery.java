@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of a collection that meet a condition. Servers limit how long an answer is: documents that are too many
- * for one come in parts, in the order of their ids, and each part is of a moment of its own.
+ * Reads the documents of a collection that meet a condition. Servers limit the size of a response, so a result that is
+ * too large is read in pages, in the order of the ids. Each page comes from a snapshot of its own.
  */
 final class DocumentQuery implements AutoCloseable {
     private static final Pattern REFUSAL =
@@ -29,14 +29,16 @@ final class DocumentQuery implements AutoCloseable {
     private final Cancellation cancellation;
     private String projection;
     private Answer answer;
-    /** How many documents a part has; 0 when all came in one answer. */
+    /** The number of documents in a page, or 0 if all came in one response. */
     private int size;
 
     private int read;
     private Value last = Value.MISSING;
 
     /**
-     * @param collection as it stands in a statement
+     * Starts the query.
+     *
+     * @param collection the collection as it is written in a statement
      * @param where blank for all documents
      */
     DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
@@ -49,12 +51,12 @@ final class DocumentQuery implements AutoCloseable {
         this.answer = whole();
     }
 
-    /** False when the server is of a release without {@code field_types}. */
+    /** Returns false if the server runs a release without {@code field_types}. */
     boolean hasTypes() {
         return !projection.equals("*");
     }
 
-    /** The next document, null after the last one. */
+    /** Returns the next document, or null after the last one. */
     @Nullable
     TypedDocument next() {
         Value.Struct row = answer.next();
@@ -89,7 +91,7 @@ final class DocumentQuery implements AutoCloseable {
     }
 
     private Answer part() {
-        // Ids of different types are not compared, but lists of them are.
+        // Ids of different types are not comparable, but lists of them are.
         String after = last.equals(Value.MISSING) ? "TRUE" : "[_id] > [:last]";
         String condition = where.isBlank() ? after : after + " AND (" + where + ")";
         Value.Struct arguments = last.equals(Value.MISSING)
@@ -106,7 +108,10 @@ final class DocumentQuery implements AutoCloseable {
         }
     }
 
-    /** Half as many documents as fill an answer; throws what is another refusal. */
+    /**
+     * Returns half the number of documents that filled a response. Rethrows any failure other than a result that is too
+     * large.
+     */
     private static int smaller(CommandFailure refused) {
         Matcher tooLarge = REFUSAL.matcher(String.valueOf(refused.getMessage()));
         int fitting = tooLarge.matches() ? Integer.parseInt(tooLarge.group(1)) : 0;

@@ -59,7 +59,7 @@ final class DuplicateIds implements AutoCloseable {
         hashes[count++] = hash(document);
     }
 
-    /** FNV-1a. */
+    /** Hashes the collection and the id with FNV-1a. */
     private static long hash(Entry.Document document) {
         long hash = 0xcbf29ce484222325L + ((long) document.collection().hashCode() << 32);
         for (byte part : Cbor.encode(document.id())) {
@@ -84,7 +84,11 @@ final class DuplicateIds implements AutoCloseable {
         count = 0;
     }
 
-    /** @throws CommandFailure naming an id that was added twice, and both its lines */
+    /**
+     * Checks that no id was added twice.
+     *
+     * @throws CommandFailure naming a repeated id, and both its lines
+     */
     void requireNone(EntrySource source, InputFile file) {
         Set<Long> suspects = repeatedHashes();
         if (suspects.isEmpty()) {
@@ -156,7 +160,7 @@ final class DuplicateIds implements AutoCloseable {
             this.left = count;
         }
 
-        /** Moves to the next hash and joins the queue, unless there is none. */
+        /** Moves to the next hash and adds this cursor to the queue, unless the run is exhausted. */
         void advanceIn(PriorityQueue<Run> queue) throws IOException {
             if (left-- > 0) {
                 current = in.readLong();

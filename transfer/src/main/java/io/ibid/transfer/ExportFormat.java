@@ -4,15 +4,15 @@ import io.ibid.transfer.file.FileName;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 
-/** The forms in which documents are written. The lower-case name is what the command line takes. */
+/** The formats in which documents are written. The command line accepts their names in lower case. */
 public enum ExportFormat {
     /** One JSON array. */
     JSON,
-    /** One JSON object a line. */
+    /** One JSON object per line. */
     JSONL,
-    /** A table with a header: a column for each field of some document. */
+    /** A table with a header, and a column for each field that any document has. */
     CSV,
-    /** The same with tabs. */
+    /** The same table, separated by tabs. */
     TSV,
     /**
      * An archive: the only format that keeps types, attachments and indexes, and the only one for several collections.
@@ -20,8 +20,8 @@ public enum ExportFormat {
     IBID;
 
     /**
-     * The format that a file's name says. Any other name gets JSON lines: plain ones for a collection, an archive for a
-     * database.
+     * Returns the format that a file's name selects. Any other name gets JSON lines: plain ones for a collection, an
+     * archive for a database.
      */
     public static ExportFormat of(Path file, boolean isWholeDatabase) {
         FileName name = FileName.of(file);

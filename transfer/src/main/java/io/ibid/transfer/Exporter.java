@@ -33,8 +33,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exports a collection or a database. Each collection is as of one moment, where {@link DocumentQuery} can have it so.
- * One use.
+ * Exports a collection or a database. Each collection is read from one snapshot, unless {@link DocumentQuery} must read
+ * it in pages. An instance is used once.
  */
 public final class Exporter {
     private final DatabaseClient client;
@@ -49,8 +49,10 @@ public final class Exporter {
     private long attachments;
 
     /**
+     * Prepares an export.
+     *
      * @param collection null for the whole database
-     * @param where only documents that meet this condition; blank for all
+     * @param where only documents that meet this condition are exported; blank for all
      */
     public Exporter(DatabaseClient client, @Nullable String collection, String where, Feedback feedback) {
         this.client = client;
@@ -75,7 +77,7 @@ public final class Exporter {
      * Writes a file.
      *
      * @param replaces whether an existing file is replaced; otherwise it is an error
-     * @return what was done, as a sentence
+     * @return a sentence that reports the result
      */
     public String write(Path path, ExportFormat format, boolean replaces) {
         try (progress;
@@ -91,7 +93,11 @@ public final class Exporter {
                 + Count.duration((System.nanoTime() - startedNs) / 1_000_000);
     }
 
-    /** @param folder for temporary files; null for the system's */
+    /**
+     * Writes the documents in a format.
+     *
+     * @param folder the folder for temporary files; null for the system's
+     */
     private void export(Writer out, boolean isTerminal, @Nullable Path folder, ExportFormat format) throws IOException {
         if (format == ExportFormat.IBID) {
             writeArchive(out);
@@ -159,7 +165,8 @@ public final class Exporter {
     }
 
     /**
-     * A collection may have an index before it has a document. The diagnostics of devices are no part of an archive.
+     * Returns the collections of an archive. A collection may have an index before it has a document. The diagnostics
+     * of devices are not exported.
      */
     private List<String> allCollections(List<Value.Struct> indexes) {
         SortedSet<String> names = new TreeSet<>();
@@ -227,8 +234,8 @@ public final class Exporter {
     }
 
     /**
-     * An export of nothing is more likely a mistyped name than an empty collection, and would be missed when it is
-     * needed.
+     * Fails if the collection does not exist. An empty export more likely comes from a mistyped name than from an empty
+     * collection, and the user would notice only when the data is needed.
      */
     private void requireCollection() {
         if (documents == 0 && collection != null && !exists(collection) && !exists("default:" + collection)) {
@@ -237,7 +244,7 @@ public final class Exporter {
     }
 
     /**
-     * A collection as it stands in a statement. Earlier releases stored collections whose names begin with
+     * Returns a collection as it is written in a statement. Earlier releases stored collections whose names begin with
      * {@code system:}.
      */
     private String reference(String name) {

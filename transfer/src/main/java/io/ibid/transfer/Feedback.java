@@ -4,17 +4,24 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.Progress;
 
-/** The connection of an import or export to its user. */
+/** Connects an import or export to its user, for warnings, progress and cancellation. */
 public interface Feedback {
     void warn(String sentence);
 
-    /** @param verb what is being done, such as {@code importing} */
+    /**
+     * Begins to show the progress of a phase.
+     *
+     * @param verb the phase, such as {@code importing}
+     */
     Progress beginProgress(String verb);
 
-    /** Ends the work. */
+    /** Returns the cancellation with which the user ends the work. */
     Cancellation cancellation();
 
-    /** Pays for the record that an import is reading. Only a server shares its memory among imports. */
+    /**
+     * Returns the memory budget for the record that an import is reading. Only a server shares its memory among
+     * imports.
+     */
     default ParseBudget newParseBudget() {
         return ParseBudget.unlimited();
     }

@@ -6,9 +6,9 @@ import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has said about an import.
+ * The user's options for an import.
  *
- * @param collection where the documents go; only an archive can do without
+ * @param collection the target collection; only an archive needs none
  * @param idField the column or field whose value becomes the {@code _id}; null to use {@code _id} itself, or to
  *     generate ids
  * @param encoding null to detect it
@@ -21,7 +21,7 @@ public record ImportOptions(
         CsvOptions csv,
         JsonOptions json) {
 
-    /** What happens to a document whose id is taken. The lower-case name is what the command line takes. */
+    /** What happens to a document whose id already exists. The command line accepts the names in lower case. */
     public enum Conflict {
         FAIL(""),
         NOTHING(" ON ID CONFLICT DO NOTHING"),
@@ -38,7 +38,7 @@ public record ImportOptions(
         }
     }
 
-    /** Detects everything about the file, and fails at an id that is taken. */
+    /** Returns options that detect everything about the file, and fail at an id that already exists. */
     public static ImportOptions into(@Nullable String collection) {
         return new ImportOptions(collection, null, Conflict.FAIL, null, CsvOptions.DETECT, JsonOptions.DETECT);
     }

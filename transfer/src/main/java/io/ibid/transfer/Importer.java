@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Imports one file: detects its format, validates all of it, and only then writes. One use. */
+/** Imports one file: detects its format, validates all of it, and only then writes. An instance is used once. */
 public final class Importer {
     private static final Pattern JSON_OR_NOTHING = Pattern.compile("\\s*([{\\[]|/[/*]|$)");
 
@@ -36,12 +36,20 @@ public final class Importer {
     private final Feedback feedback;
     private final Warnings warnings = new Warnings();
 
-    /** @param isEncrypted whether the database is, and so the temporary files */
+    /**
+     * Prepares the import of a file.
+     *
+     * @param isEncrypted whether the database is encrypted, in which case temporary files are too
+     */
     public Importer(Path path, ImportOptions options, Feedback feedback, boolean isEncrypted) {
         this(new SealedFile(path, DataCipher.NONE), FileName.of(path), options, feedback, isEncrypted);
     }
 
-    /** @param name what the user calls the file, which may be a temporary copy */
+    /**
+     * Prepares the import of a file that may be a temporary copy.
+     *
+     * @param name the name under which the user knows the file
+     */
     public Importer(SealedFile content, FileName name, ImportOptions options, Feedback feedback, boolean isEncrypted) {
         this.content = content;
         this.isEncrypted = isEncrypted;
@@ -53,10 +61,10 @@ public final class Importer {
     /**
      * Imports the file.
      *
-     * @param database gives the same client each time; not asked while the file may still turn out to be broken, except
-     *     for its limits
-     * @return what was done, as a sentence
-     * @throws CommandFailure naming the line of what was refused, and how much was imported before
+     * @param database supplies the same client each time. Until the file has proved valid, it is called only to read
+     *     the database's limits
+     * @return a sentence that reports the result
+     * @throws CommandFailure naming the line that was rejected, and how much was imported before it
      */
     public String run(Supplier<? extends DatabaseClient> database) {
         long startedNs = System.nanoTime();
@@ -75,7 +83,8 @@ public final class Importer {
     }
 
     /**
-     * Validates the file without a database; returns the lines that tell what was detected, with the first documents.
+     * Validates the file without a database. Returns the lines of a report with the detected format and the first
+     * documents.
      */
     public List<String> dryRun() {
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
@@ -110,7 +119,7 @@ public final class Importer {
         }
     }
 
-    /** Shows how far the file is read from now on, and ends the read when the user cancels. */
+    /** Shows the progress of reading the file from now on, and ends the read when the user cancels. */
     private Progress watch(InputFile file, String verb, LongSupplier documents) {
         Progress progress = feedback.beginProgress(verb);
         file.onProgress(position -> {
@@ -122,7 +131,7 @@ public final class Importer {
         return progress;
     }
 
-    /** The content decides, and the name where the content is unclear. */
+    /** Detects the format from the file's content, or from its name if the content is ambiguous. */
     private EntrySource detect(InputFile file) {
         String extension = file.name().extension();
         boolean isArchive = ArchiveSource.recognizes(file) || extension.equals("ibid");

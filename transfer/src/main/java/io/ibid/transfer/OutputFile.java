@@ -23,19 +23,23 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file to export to. A regular file gets its name only at {@link #commit}, so that half an export never looks like a
- * whole one. Links are followed; pipes and devices are written to as they are.
+ * A file to export to. A regular file gets its name only at {@link #commit}, so that a partial export never looks
+ * complete. Links are followed, and pipes and devices are written to directly.
  */
 final class OutputFile implements AutoCloseable {
     private final Path target;
-    /** Null for a pipe or device. */
+    /** The temporary file, or null for a pipe or device. */
     private final @Nullable Path partial;
 
     private final FileChannel channel;
     private final OutputStream encoded;
     private final Writer writer;
 
-    /** @param replaces whether an existing file is replaced, which keeps its permissions; otherwise it is an error */
+    /**
+     * Opens the file.
+     *
+     * @param replaces whether an existing file is replaced, keeping its permissions; otherwise it is an error
+     */
     OutputFile(Path file, boolean replaces) throws IOException {
         if (Files.isDirectory(file)) {
             throw CommandFailure.failure(file + " is a folder");
@@ -61,7 +65,9 @@ final class OutputFile implements AutoCloseable {
         this.writer = new BufferedWriter(new OutputStreamWriter(encoded, StandardCharsets.UTF_8), 1 << 16);
     }
 
-    /** Each export gets its own name, so that two exports to one target do not write into each other's file. */
+    /**
+     * Returns a temporary name that is unique, so that two exports to one target do not write into each other's file.
+     */
     private static Path partialBeside(Path target) {
         String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
@@ -77,7 +83,10 @@ final class OutputFile implements AutoCloseable {
         return UnixFileType.DEVICE.isTypeOf(target);
     }
 
-    /** A folder for temporary files: that of the target, which has space for an export. Null for a pipe or device. */
+    /**
+     * Returns the target's folder, which has space for an export and so also for temporary files. Returns null for a
+     * pipe or device.
+     */
     @Nullable
     Path folder() {
         return partial == null ? null : partial.getParent();

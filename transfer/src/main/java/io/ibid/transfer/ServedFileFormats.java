@@ -54,7 +54,7 @@ public final class ServedFileFormats implements FileFormats {
         }
     }
 
-    /** A parameter without a value is a flag. */
+    /** Parses query parameters as options. A parameter without a value is a flag. */
     private static <T> T parse(T choice, Map<String, String> options) {
         String[] arguments = options.entrySet().stream()
                 .map(option -> "--" + option.getKey() + (option.getValue().isEmpty() ? "" : "=" + option.getValue()))

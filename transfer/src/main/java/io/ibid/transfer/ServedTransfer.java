@@ -27,12 +27,12 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
         transfer.whenCancelled(cancellation::request);
     }
 
-    /** The server cancels the statement itself, together with {@link #cancellation}. */
     @Override
     public ParseBudget newParseBudget() {
         return transfer.newParseBudget();
     }
 
+    /** Ignores the given cancellation: the server cancels the statement itself, together with {@link #cancellation}. */
     @Override
     public Answer execute(String statement, Value.Struct arguments, Cancellation unused) {
         return new ServedAnswer(transfer.execute(statement, arguments));

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a whole file and refuses what the database would refuse, so that a broken file is not imported in part. One
- * use.
+ * Reads a whole file and rejects anything that the database would reject, so that a broken file is not imported in
+ * part. An instance is used once.
  */
 final class Validation {
     private static final int PREVIEW_DOCUMENTS = 5;
@@ -49,8 +49,10 @@ final class Validation {
     private Entry.@Nullable Attachment largestAttachment;
 
     /**
-     * @param database asked only about an entry beyond the standard limits, until the file has proved sound; empty in a
-     *     dry run
+     * Prepares a validation.
+     *
+     * @param database empty in a dry run. Until the file has proved valid, it is consulted only about an entry that
+     *     exceeds the standard limits
      */
     Validation(InputFile file, Warnings warnings, Supplier<Optional<DatabaseClient>> database) {
         this.file = file;
@@ -106,7 +108,7 @@ final class Validation {
         }
     }
 
-    /** The number of names in the longest path to a field. */
+    /** Returns the number of names in the longest path to a field. */
     private static int pathKeys(Value.Struct object) {
         int keys = 0;
         for (int i = 0; i < object.size(); i++) {
@@ -135,7 +137,7 @@ final class Validation {
     }
 
     /**
-     * Names a field that looks like the id: one with a usual name, or {@code order_id} in the collection
+     * Warns of a field that looks like the id: one with a usual name, or {@code order_id} in the collection
      * {@code orders}.
      */
     private void warnOfUnusedId(Entry.Document document) {
@@ -206,7 +208,10 @@ final class Validation {
         }
     }
 
-    /** An attachment is stored before its document, and would stay if that were refused. */
+    /**
+     * Checks the permissions for all documents in advance, because an attachment is stored before its document, and
+     * would stay if that document were rejected.
+     */
     private void checkPermissions(EntrySource source, Permissions permissions) {
         if (permissions.equals(Permissions.ALL)) {
             return;
@@ -227,7 +232,7 @@ final class Validation {
         return documents;
     }
 
-    /** The first few documents as JSON, shortened. */
+    /** Returns the first few documents as JSON, shortened. */
     List<String> preview() {
         return preview;
     }

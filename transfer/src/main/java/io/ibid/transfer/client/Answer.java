@@ -4,25 +4,28 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a statement yields. Rows may be computed while they are asked for, so they can still fail. */
+/** The result of a statement. Rows may be computed on demand, so reading them can still fail. */
 public interface Answer extends AutoCloseable {
 
-    /** Whether it wrote, or tried to. */
+    /** Returns whether the statement is a mutation, even one that changed nothing. */
     boolean isMutation();
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     Value.@Nullable Struct next();
 
-    /** The ids of the documents that a mutation wrote; complete after the last row. */
+    /** Returns the ids of the documents that a mutation wrote. The list is complete after the last row. */
     List<Value> mutatedIds();
 
-    /** The commit of a mutation, or the one that a query read at; known after the last row at the latest. */
+    /**
+     * Returns the commit of a mutation, or the commit at which a query ran. It is known after the last row at the
+     * latest.
+     */
     long commitId();
 
-    /** At most ten; complete after the last row. */
+    /** Returns at most ten warnings. The list is complete after the last row. */
     List<String> warnings();
 
-    /** How many there were. */
+    /** Returns the number of all warnings. */
     long warningsTotal();
 
     @Override

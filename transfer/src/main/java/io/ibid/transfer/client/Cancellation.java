@@ -2,12 +2,12 @@ package io.ibid.transfer.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Tells one running statement to stop. Any thread. */
+/** Tells one running statement to stop. Thread-safe. */
 public final class Cancellation {
     private boolean requested;
     private @Nullable Runnable action;
 
-    /** Asks the statement to stop; it fails soon after, or was over before. Idempotent. */
+    /** Asks the statement to stop. It fails soon afterwards, unless it has already finished. Idempotent. */
     public void request() {
         Runnable wanted;
         synchronized (this) {
@@ -25,8 +25,8 @@ public final class Cancellation {
     }
 
     /**
-     * Runs the action when the user asks, or at once if the user has asked already. A later action replaces an earlier
-     * one.
+     * Runs the action when cancellation is requested, or immediately if it already was. A later action replaces an
+     * earlier one.
      */
     public void whenRequested(Runnable wanted) {
         synchronized (this) {

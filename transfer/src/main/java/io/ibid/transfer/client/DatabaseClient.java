@@ -12,19 +12,21 @@ public interface DatabaseClient {
     /**
      * Runs one statement.
      *
-     * @param arguments what the statement names with a colon
-     * @param cancellation stops the statement, also while its rows are read
-     * @throws io.ibid.transfer.message.CommandFailure when the other side refuses or cannot be reached
-     * @throws io.ibid.core.error.IbidException when the statement fails
+     * @param arguments the values of the statement's {@code :name} parameters
+     * @param cancellation stops the statement, even while its rows are read
+     * @throws io.ibid.transfer.message.CommandFailure if a server rejects the request or cannot be reached
+     * @throws io.ibid.core.error.IbidException if the statement fails
      */
     Answer execute(String statement, Value.Struct arguments, Cancellation cancellation);
 
-    /** Runs one statement that nobody will stop. */
+    /** Runs one statement that cannot be cancelled. */
     default Answer execute(String statement, Value.Struct arguments) {
         return execute(statement, arguments, new Cancellation());
     }
 
-    /** The content of an attachment, whose stream the caller closes; null when the database does not have all of it. */
+    /**
+     * Opens an attachment's blob, whose stream the caller closes. Returns null if the database does not have all of it.
+     */
     @Nullable
     Content openAttachment(AttachmentId id);
 
@@ -32,24 +34,24 @@ public interface DatabaseClient {
     record Content(long length, InputStream bytes) {}
 
     /**
-     * Stores the rest of the stream as the content of an attachment.
+     * Stores the rest of the stream as an attachment's blob.
      *
-     * @return what the caller closes or withdraws; null over HTTP, where an upload cannot be withdrawn
+     * @return the blob, which the caller closes or withdraws; null over HTTP, where an upload cannot be withdrawn
      */
     @Nullable
     HeldContent addAttachment(InputStream content);
 
-    /** Why the database would refuse an attachment of this length; null if it would not. */
+    /** Returns why the database would reject an attachment of this length, or null if it would accept it. */
     default @Nullable String attachmentRefusal(long length) {
         return null;
     }
 
-    /** Whether the database is encrypted on this machine, so that temporary files must be too. */
+    /** Returns whether the database is encrypted on this machine, so that temporary files must be encrypted too. */
     default boolean isEncrypted() {
         return false;
     }
 
-    /** The permissions to check before the first upload, if uploads cannot be withdrawn. */
+    /** Returns the permissions to check before the first upload, if uploads cannot be withdrawn. */
     default Permissions uploaderPermissions() {
         return Permissions.ALL;
     }

@@ -8,7 +8,7 @@ public final class Names {
 
     private Names() {}
 
-    /** A stored collection's name in backticks, so that any name is one. */
+    /** Returns a stored collection's name in backticks, so that any name is a valid identifier. */
     public static String quoted(String name) {
         if (name.isBlank()) {
             throw CommandFailure.usage("the collection name is empty");
@@ -16,7 +16,10 @@ public final class Names {
         return '`' + name.replace("`", "``") + '`';
     }
 
-    /** As {@link #quoted}, for a name that a user has typed: the prefix {@code system:} names that namespace. */
+    /**
+     * Works like {@link #quoted}, for a name that a user has typed, in which the prefix {@code system:} selects that
+     * namespace.
+     */
     public static String typed(String name) {
         return name.startsWith(SYSTEM) ? SYSTEM + quoted(name.substring(SYSTEM.length())) : quoted(name);
     }

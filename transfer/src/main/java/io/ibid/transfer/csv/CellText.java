@@ -9,14 +9,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the text of a cell can stand for. Import and export share these rules, so that a string comes back as it was.
+ * The rules for interpreting the text of a cell. Import and export share them, so that a string survives a round trip.
  *
  * <p>An export protects a string in two ways. Quotes keep {@code "7"} from becoming a number. A leading apostrophe is
- * needed where quotes say nothing: spreadsheets run a formula also in quotes, and JSON or {@code 1,200} stands in
- * quotes in any case.
+ * needed where quotes are not enough: spreadsheets run a formula even in quotes, and JSON or {@code 1,200} is quoted in
+ * any case.
  */
 final class CellText {
-    /** Also the full-width forms, which East Asian spreadsheets run. */
+    /** The characters that begin a formula, including their full-width forms, which East Asian spreadsheets accept. */
     private static final String FORMULA_STARTS = "=+-@\uFF1D\uFF0B\uFF0D\uFF20";
 
     private static final Pattern DIGITS = Pattern.compile("-?\\d+");
@@ -27,22 +27,22 @@ final class CellText {
 
     private CellText() {}
 
-    /** The cell for a string. */
+    /** Returns the cell for a string. */
     static String protect(String text) {
         return needsApostrophe(text) ? "'" + text : text;
     }
 
-    /** Whether the cell begins with an apostrophe that {@link #protect} would have added. */
+    /** Returns whether the cell begins with an apostrophe that {@link #protect} would have added. */
     static boolean isProtected(String cell) {
         return cell.startsWith("'") && needsApostrophe(cell);
     }
 
-    /** The text of a cell. */
+    /** Returns the string of a cell. */
     static String unprotect(String cell) {
         return isProtected(cell) ? cell.substring(1) : cell;
     }
 
-    /** Looks behind the text's own apostrophes, so that {@code '=1} and {@code =1} get different cells. */
+    /** Checks the string after its own leading apostrophes, so that {@code '=1} and {@code =1} get different cells. */
     private static boolean needsApostrophe(String text) {
         int start = 0;
         while (start < text.length() && text.charAt(start) == '\'') {
@@ -60,8 +60,8 @@ final class CellText {
     }
 
     /**
-     * Whether an import would trim the cell, give it a type, or take a character of it for the separator, unless it
-     * stands in quotes.
+     * Returns whether the cell needs quotes, because an import would otherwise trim it, give it a type, or mistake one
+     * of its characters for the separator.
      */
     static boolean needsQuotes(String cell) {
         return !cell.equals(trim(cell))
@@ -72,7 +72,7 @@ final class CellText {
     }
 
     /**
-     * The cell without the blanks around it. Unlike {@link String#strip}, also removes the no-break spaces of text
+     * Removes the blanks around a cell. Unlike {@link String#strip}, this also removes the no-break spaces of text
      * copied from the web.
      */
     static String trim(String cell) {
@@ -95,7 +95,7 @@ final class CellText {
         return DecimalMark.POINT.parse(cell) != null || DecimalMark.COMMA.parse(cell) != null;
     }
 
-    /** Whether the cell has digits that a number would lose: leading zeros, or more than 64 bits hold. */
+    /** Returns whether the cell has digits that a number would lose: leading zeros, or more than fit in 64 bits. */
     static boolean isCode(String cell) {
         return DIGITS.matcher(cell).matches() && DecimalMark.POINT.parse(cell) == null;
     }
@@ -108,7 +108,7 @@ final class CellText {
         return (cell.startsWith("{") && cell.endsWith("}")) || (cell.startsWith("[") && cell.endsWith("]"));
     }
 
-    /** The JSON with quotes around each integer beyond 64 bits, which would otherwise be rounded to a float. */
+    /** Returns the JSON with quotes around each integer beyond 64 bits, which would otherwise be rounded to a float. */
     static String quoteLongIntegers(String json) {
         if (!NINETEEN_DIGITS.matcher(json).find() || container(json) == null) {
             return json;
@@ -116,7 +116,10 @@ final class CellText {
         return JSON_STRING_OR_NUMBER.matcher(json).replaceAll(token -> isCode(token.group()) ? "\"$0\"" : "$0");
     }
 
-    /** The object or list that the cell holds as JSON; null when it holds none, or more than an import would read. */
+    /**
+     * Returns the object or list that the cell holds as JSON. Returns null if it holds none, or one that is too large
+     * for an import.
+     */
     static @Nullable Value container(String cell) {
         try {
             return mayBeContainer(cell) ? Json.parse(cell, ParseBudget.upTo("a cell", RecordLimit.bytes())) : null;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how the cells of one column are read with {@code --types}. It first {@linkplain #observe observes} all cells,
- * because one leading zero makes a whole column text, and one {@code 2,5} tells what {@code 1.200} means.
+ * because one leading zero makes a whole column text, and one {@code 2,5} decides what {@code 1.200} means.
  */
 final class ColumnType {
     /** With a decimal comma, {@code 192.168.100.200} has the syntax of a number. */
@@ -43,7 +43,7 @@ final class ColumnType {
         this.isId = isId;
     }
 
-    /** Quotes mark a string, unless the cell could not do without them. */
+    /** Returns whether the cell is marked as a string. Quotes are such a mark, unless the cell needs them anyway. */
     private boolean isMarkedAsText(CsvRow.Cell cell) {
         return CellText.isProtected(cell.text())
                 || (cell.isQuoted() && cell.text().indexOf(separator) < 0 && !CellText.mayBeContainer(cell.text()));
@@ -99,7 +99,7 @@ final class ColumnType {
         return known == null ? new Example(line, cell) : known;
     }
 
-    /** Whether {@code --types} would read at least half of the observed cells as numbers. */
+    /** Returns whether {@code --types} would read at least half of the observed cells as numbers. */
     boolean holdsNumbers() {
         return code == null && numbers > 0 && 2 * numbers >= cells;
     }
@@ -108,7 +108,9 @@ final class ColumnType {
         return name;
     }
 
-    /** The mark that the numbers of these columns prove; null when they prove none, or both. */
+    /**
+     * Returns the decimal mark that the numbers of these columns prove, or null if they prove neither mark, or both.
+     */
     static @Nullable DecimalMark provenMark(List<ColumnType> columns) {
         boolean hasPoint = columns.stream().anyMatch(column -> column.pointVotes > 0);
         boolean hasComma = columns.stream().anyMatch(column -> column.commaVotes > 0);
@@ -116,10 +118,10 @@ final class ColumnType {
     }
 
     /**
-     * Ends the observation.
+     * Ends the observation, and decides the column's type.
      *
-     * @param given what the user has said
-     * @param ofTable what all columns together prove
+     * @param given the mark that the user has chosen
+     * @param ofTable the mark that all columns together prove
      */
     void decide(@Nullable DecimalMark given, @Nullable DecimalMark ofTable, InputFile file, Warnings warnings) {
         if (code != null) {
@@ -158,7 +160,7 @@ final class ColumnType {
             return Objects.requireNonNullElse(ofTable, DecimalMark.POINT);
         }
         if (ofTable != null) {
-            // The proof may be a list such as 1,2 or a version such as 1.5.
+            // The evidence from other columns may really be a list such as 1,2 or a version such as 1.5.
             if (separator == (ofTable == DecimalMark.COMMA ? ',' : ';')
                     && ofTable.parse(ambiguousNumber.cell()) instanceof Value.Int) {
                 warnings.add(about(
@@ -189,7 +191,7 @@ final class ColumnType {
         return file.at(example.line(), Warnings.quote(example.cell()) + " in the column " + name + " " + predicate);
     }
 
-    /** The value of a cell that is not empty. */
+    /** Returns the value of a cell that is not empty. */
     Value read(CsvRow.Cell cell) {
         Value typed = mark == null || isMarkedAsText(cell) ? null : typed(cell.text(), mark);
         return typed == null ? Value.of(CellText.unprotect(cell.text())) : typed;
@@ -205,7 +207,7 @@ final class ColumnType {
                 : CellText.bool(cell);
     }
 
-    /** Such as {@code price (numbers with a decimal comma)}. */
+    /** Describes the column, as in {@code price (numbers with a decimal comma)}. */
     String describe() {
         if (mark == null || numbers == 0) {
             return name;

@@ -10,11 +10,14 @@ import java.util.regex.Pattern;
 /**
  * How a table is written.
  *
- * @param headerLine the line that names the fields, from 1
- * @param quotesEverything whether every cell stands in quotes, so that quotes do not mark a string
+ * @param headerLine the line that names the fields, starting at 1
+ * @param quotesEverything whether every cell is quoted, so that quotes do not mark a string
  */
 record CsvDialect(char separator, long headerLine, boolean quotesEverything) {
-    /** Of two that split a sample equally well, the earlier one is taken: it is less likely to be part of a value. */
+    /**
+     * The candidate separators. Of two that split a sample equally well, the earlier one wins, because it is less
+     * likely to be part of a value.
+     */
     static final String SEPARATORS = "\t;,|";
 
     /** The first line with which a file tells Excel its separator. */

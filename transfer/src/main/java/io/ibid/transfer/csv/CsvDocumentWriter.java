@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes documents as a table by RFC 4180: {@code _id} first, then the other fields by name. The columns are known only
- * after the last document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the
- * strings.
+ * after the last document, so the documents are first buffered as JSON lines in a temporary file. {@link CellText}
+ * protects the strings.
  */
 public final class CsvDocumentWriter implements DocumentWriter {
     private final Writer out;
@@ -46,7 +46,9 @@ public final class CsvDocumentWriter implements DocumentWriter {
             Comparator.comparing((String name) -> !name.equals("_id")).thenComparing(ValueOrder.KEYS));
 
     /**
-     * @param isTerminal whether control characters are escaped; CSV has no escapes, so an import would not undo that
+     * Creates the writer and its temporary file.
+     *
+     * @param isTerminal whether control characters are escaped. CSV has no escapes, so an import would not undo that
      * @param scratch the folder for the temporary file
      * @param isEncrypted whether that file is encrypted
      */

@@ -28,7 +28,7 @@ final class CsvHeader {
         }
     }
 
-    /** Whether a row has a cell for each name of a header, and no value beyond the header's columns. */
+    /** Returns whether a row has a cell for each name of a header, and no value beyond the header's columns. */
     static boolean fits(CsvRow header, CsvRow row) {
         return row.width() >= header.usedWidth() && row.usedWidth() <= header.width();
     }
@@ -43,7 +43,10 @@ final class CsvHeader {
         }
     }
 
-    /** Two quotes are the empty name, except over the first column, where R writes them for its row numbers. */
+    /**
+     * Returns whether a column has no name. A quoted empty cell is the empty name, except over the first column, where
+     * R writes one above its row numbers.
+     */
     boolean isNameless(int column) {
         CsvRow.Cell cell = row.cells().get(column);
         return cell.isEmpty() || (column == 0 && cell.text().isEmpty());

@@ -3,10 +3,10 @@ package io.ibid.transfer.csv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has said about a table. What is null is detected.
+ * The user's options for a table. An option that is null is detected.
  *
  * @param types whether cells become numbers, booleans, objects and lists
- * @param headerLine the line that names the fields, from 1
+ * @param headerLine the line that names the fields, starting at 1
  */
 public record CsvOptions(
         boolean types,

@@ -5,12 +5,16 @@ import java.util.List;
 /**
  * One row of a table.
  *
- * @param line where the row begins, from 1
- * @param bytes roughly what the row takes in memory
+ * @param line the line on which the row begins, starting at 1
+ * @param bytes roughly the row's size in memory
  */
 record CsvRow(long line, List<Cell> cells, long bytes) {
 
-    /** @param text without the blanks around it, unless they stand inside the quotes */
+    /**
+     * One cell.
+     *
+     * @param text without the blanks around it, unless they are inside the quotes
+     */
     record Cell(String text, boolean isQuoted) {
         boolean isEmpty() {
             return text.isEmpty() && !isQuoted;
@@ -21,12 +25,12 @@ record CsvRow(long line, List<Cell> cells, long bytes) {
         return cells.size();
     }
 
-    /** How many cells hold any text. */
+    /** Returns how many cells hold any text. */
     int filled() {
         return (int) cells.stream().filter(cell -> !cell.text().isEmpty()).count();
     }
 
-    /** The width without the empty cells at the end. */
+    /** Returns the width without the empty cells at the end. */
     int usedWidth() {
         int width = width();
         while (width > 0 && cells.get(width - 1).isEmpty()) {

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over the rows of a table. Leaves out the rows that have only blanks and separators. */
+/** One pass over the rows of a table. It skips the rows that have only blanks and separators. */
 final class CsvRows implements AutoCloseable {
-    /** How the parser's messages name a line. */
+    /** Matches the position in the parser's messages. */
     private static final Pattern PLACE = Pattern.compile(" ?\\(?record starting at line \\d+\\)?");
 
     private final InputFile file;
@@ -31,10 +31,10 @@ final class CsvRows implements AutoCloseable {
     private final boolean areQuotesMeaningless;
     private final CsvReader<CsvRow> reader;
     private final Iterator<CsvRow> rows;
-    /** Where the row begins that is being read. */
+    /** The line on which the current row begins. */
     private long line;
 
-    /** Takes over the text, and begins at the dialect's header. */
+    /** Takes ownership of the reader, and begins at the dialect's header. */
     CsvRows(InputFile file, Reader text, CsvDialect dialect) {
         this.file = file;
         this.linesBefore = dialect.headerLine() - 1;
@@ -51,7 +51,7 @@ final class CsvRows implements AutoCloseable {
         this.rows = reader.iterator();
     }
 
-    /** The lines above the header need not be CSV, so the parser never sees them. */
+    /** Skips the lines above the header. They need not be CSV, so the parser must not see them. */
     private static Reader skipLines(Reader text, long lines) {
         BufferedReader rest = new BufferedReader(text);
         try {
@@ -66,7 +66,7 @@ final class CsvRows implements AutoCloseable {
         return rest;
     }
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     @Nullable
     CsvRow next() {
         try {
@@ -82,7 +82,7 @@ final class CsvRows implements AutoCloseable {
         }
     }
 
-    /** The parser wraps whatever is thrown while it reads a row. */
+    /** Converts the parser's exception, which wraps whatever is thrown while it reads a row. */
     private CommandFailure explain(CsvParseException broken) {
         Throwable cause = broken;
         while (cause.getCause() != null) {
@@ -131,12 +131,15 @@ final class CsvRows implements AutoCloseable {
             cells.add(new CsvRow.Cell(quoted ? text : trimmed, quoted && !areQuotesMeaningless));
         }
 
-        /** Parsed JSON takes many times the memory of its text. Only a large row is worth parsing it twice. */
+        /**
+         * Estimates the memory of a cell's parsed JSON, which is many times that of its text. Only in a large row is
+         * the JSON parsed to measure it.
+         */
         private long parsedBytes(String json) {
             if (bytes <= ParseBudget.UNPOOLED_BYTES) {
                 return 7L * json.length();
             }
-            // The shared budget pays for the trial in advance, at the most that it can take.
+            // Charge the shared budget in advance with the most that the trial parse can take.
             long trialBytes = Math.min(RecordLimit.bytes(), (long) ParseBudget.JSON_GROWTH_MAX * json.length());
             file.recordBudget().charge(trialBytes);
             ParseBudget measured = ParseBudget.upTo("a cell", RecordLimit.bytes());

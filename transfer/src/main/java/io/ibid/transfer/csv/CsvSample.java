@@ -13,17 +13,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The first rows of a file as one separator splits them.
+ * The first rows of a file, split at one separator.
  *
  * @param header the index of the row that names the fields
  * @param isBroken whether the rows ended in a syntax error
  */
 record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken) {
-    /** The wrong separator gives rows of different widths, and cuts quoted cells apart. */
+    /** Ranks samples. The wrong separator gives rows of different widths, and cuts quoted cells apart. */
     static final Comparator<CsvSample> REGULARITY =
             Comparator.comparingDouble(CsvSample::regularShare).thenComparingLong(sample -> -sample.strayQuotes());
 
-    /** @param mayHaveTitle false when the first row is known to be the header */
+    /**
+     * Splits the start of a file, and finds its header.
+     *
+     * @param mayHaveTitle false if the first row is known to be the header
+     */
     static CsvSample split(InputFile file, char separator, long firstLine, boolean mayHaveTitle) {
         List<CsvRow> rows = new ArrayList<>();
         boolean isBroken = false;
@@ -63,8 +67,8 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
     }
 
     /**
-     * With one column, widths tell nothing. A title is then a comment, or several words that only one empty line sets
-     * apart.
+     * Counts the title rows of a table with one column, where widths give no hint. A title is then a comment, or
+     * several words that only one empty line sets apart.
      */
     private int titleRowsOfOneColumn() {
         int count = 0;
@@ -83,7 +87,7 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
         return rows.get(index + 1).line() > rows.get(index).line() + 1;
     }
 
-    /** Whether the table has one column, and its header could as well be a title above the real header. */
+    /** Returns whether the table has one column, and its header could also be a title above the real header. */
     boolean hasDoubtfulHeader() {
         return !hasColumns()
                 && header + 2 < rows.size()
@@ -92,8 +96,8 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
     }
 
     /**
-     * The most frequent width of the rows that the separator splits at all; of equally frequent ones, that of the later
-     * rows.
+     * Returns the most frequent width of the rows that the separator splits at all. In a tie, the width of the later
+     * rows wins.
      */
     private int usualWidth() {
         Map<Integer, Integer> counts = new HashMap<>();
@@ -106,7 +110,11 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
         return usual;
     }
 
-    /** @param filled how many cells the fullest row of the table's width has */
+    /**
+     * Returns whether a row looks like a title.
+     *
+     * @param filled how many cells are filled in the fullest row of the table's width
+     */
     private boolean isTitle(int index, int width, int filled) {
         CsvRow row = rows.get(index);
         if (row.firstText().isEmpty()) {
@@ -120,7 +128,7 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
                 || (looksLikeNote && (isSparse || row.width() != width));
     }
 
-    /** Whether an empty line comes between this row and the next full one. */
+    /** Returns whether an empty line comes between this row and the next full one. */
     private boolean isAboveGap(int index, int filled) {
         for (int next = index + 1; next < rows.size(); next++) {
             if (isAboveEmptyLine(next - 1)) {
@@ -133,7 +141,10 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
         return false;
     }
 
-    /** Whether the row below a supposed title has names, and a table below it. Otherwise the title was the header. */
+    /**
+     * Returns whether the row below a supposed title has names, and a table below it. Otherwise the supposed title is
+     * the header.
+     */
     private boolean hasPlausibleHeader() {
         return header + 1 < rows.size()
                 && regularRows() * 2 > rows.size() - header

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a table as documents. An empty cell leaves its field out. */
+/** The rows of a table as documents. A document has no field for an empty cell. */
 public final class CsvSource implements EntrySource {
     private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?(totals?|sum|summe|gesamt):?");
 
@@ -28,7 +28,7 @@ public final class CsvSource implements EntrySource {
     private boolean looksForNumbers;
 
     /**
-     * With {@link CsvOptions#types}, reads the whole file to find the type of each column.
+     * Detects the dialect. With {@link CsvOptions#types}, this reads the whole file to find the type of each column.
      *
      * @param idColumn the column of the ids, which cannot be floats
      */
@@ -75,7 +75,7 @@ public final class CsvSource implements EntrySource {
         }
     }
 
-    /** Returns the last row below the header, if there is one. */
+    /** Visits each row below the header, and returns the last one, or null. */
     private @Nullable CsvRow forEachRow(Consumer<CsvRow> consumer) {
         try (CsvRows rows = new CsvRows(file, file.openText(), dialect)) {
             rows.next(); // the header

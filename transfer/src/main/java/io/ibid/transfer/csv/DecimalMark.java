@@ -6,7 +6,7 @@ import java.math.MathContext;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How a table writes numbers. The lower-case name is what the command line takes. */
+/** How a table writes numbers. The command line accepts the names in lower case. */
 public enum DecimalMark {
     /** {@code 1,200.75}. */
     POINT('.', ','),
@@ -15,7 +15,7 @@ public enum DecimalMark {
 
     private static final int CHARACTERS_MAX = 32;
 
-    /** A float keeps any number with so many digits. */
+    /** A float preserves any number with up to this many digits. */
     private static final int FLOAT_DIGITS = 15;
 
     private final char mark;
@@ -29,7 +29,7 @@ public enum DecimalMark {
                 "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:" + group + ")+)(?:[" + mark + "]\\d+)?(?:[eE][+-]?\\d+)?");
     }
 
-    /** The number that a string stands for; null when it is none, or an integer that would lose digits. */
+    /** Parses a number. Returns null if the string is not a number, or is an integer that would lose digits. */
     @Nullable
     Value parse(String text) {
         boolean mayBeNumber =
@@ -41,7 +41,7 @@ public enum DecimalMark {
         return plain.indexOf('.') < 0 && plain.indexOf('e') < 0 ? integer(plain) : floatingPoint(plain);
     }
 
-    /** Whether the text is a number with more digits than its float holds. */
+    /** Returns whether the string is a number with more digits than its float holds. */
     boolean rounds(String text) {
         if (text.length() <= FLOAT_DIGITS || !(parse(text) instanceof Value.Float(double number)) || number == 0) {
             return false;
@@ -52,7 +52,7 @@ public enum DecimalMark {
         return written.compareTo(BigDecimal.valueOf(number)) != 0 && written.compareTo(fixed) != 0;
     }
 
-    /** A number of this syntax as Java writes it. */
+    /** Rewrites a number of this syntax in Java's syntax. */
     private String plain(String text) {
         StringBuilder plain = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {

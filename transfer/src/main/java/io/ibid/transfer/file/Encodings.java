@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** Tells the encoding of a string from its first bytes. */
+/** Detects the encoding of a file from its first bytes. */
 final class Encodings {
     static final Charset WESTERN = Charset.forName("windows-1252");
 
@@ -21,7 +21,8 @@ final class Encodings {
     private Encodings() {}
 
     /**
-     * The encoding that a byte order mark names, or the zero bytes of an ASCII character at the start. UTF-8 otherwise.
+     * Returns the encoding that a byte order mark indicates, or that the zero bytes of an initial ASCII character
+     * indicate. The default is UTF-8.
      */
     static Charset ofStart(byte[] start) {
         String hex = HexFormat.of().formatHex(start, 0, Math.min(4, start.length));
@@ -38,10 +39,10 @@ final class Encodings {
     }
 
     /**
-     * As {@link #ofStart}, or Windows-1252 when the sample looks like Western text and none of its characters beyond
-     * ASCII is UTF-8.
+     * Works like {@link #ofStart}, but returns Windows-1252 if the sample looks like Western text and none of its
+     * non-ASCII characters is valid UTF-8.
      *
-     * @param isWhole false when the sample may end inside a character
+     * @param isWhole false if the sample may end inside a character
      */
     static Charset ofSample(byte[] sample, boolean isWhole) {
         Charset unicode = ofStart(sample);

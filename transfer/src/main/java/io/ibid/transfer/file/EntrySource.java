@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 /** A file whose format is known. */
 public interface EntrySource {
 
-    /** What was detected, for people. */
+    /** Describes the detected format for the user. */
     String describe();
 
     /**
-     * Reads the file from its beginning to its end, one entry at a time. Can be repeated.
+     * Reads the file from its beginning to its end, one entry at a time. It can be called repeatedly.
      *
-     * @throws io.ibid.transfer.message.CommandFailure naming the line, when the file is broken
+     * @throws io.ibid.transfer.message.CommandFailure naming the line, if the file is malformed
      */
     void read(Consumer<Entry> consumer);
 }

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
-/** What a file's name says about its format. */
+/** A file's name, which hints at its format. */
 public record FileName(String name) {
     private static final Set<String> SPREADSHEETS = Set.of("xlsx", "xlsm", "xlsb", "xls", "ods", "numbers");
 
@@ -17,7 +17,7 @@ public record FileName(String name) {
         return name.toLowerCase(Locale.ROOT).endsWith(".gz");
     }
 
-    /** In lower case, and without a final {@code .gz}; empty when there is none. */
+    /** Returns the extension in lower case, ignoring a final {@code .gz}. It is empty if there is none. */
     public String extension() {
         String lower = name.toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
         return lower.contains(".") ? lower.substring(lower.lastIndexOf('.') + 1) : "";

@@ -23,14 +23,14 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file to import, as text that can be read several times. Undoes gzip and the encoding. A pipe is copied to a
- * temporary file.
+ * A file to import, as text that can be read several times. It is decompressed and decoded as it is read. A pipe is
+ * copied to a temporary file.
  */
 public final class InputFile implements AutoCloseable {
     private static final String SAVE_AS_CSV = "save the sheet as CSV, and import that";
     private static final String UNPACK = "unpack it first; only gzip is read directly";
 
-    /** Files that are no text, by the hexadecimal digits with which they begin. */
+    /** Descriptions of binary formats, by their magic number in hexadecimal. */
     private static final Map<String, String> BINARY_FORMATS = Map.of(
             "504b0304", "a zip archive or a spreadsheet; unpack it, or " + SAVE_AS_CSV,
             "d0cf11e0", "a spreadsheet; " + SAVE_AS_CSV,
@@ -79,7 +79,9 @@ public final class InputFile implements AutoCloseable {
     }
 
     /**
-     * @param content with the path {@code -} for stdin
+     * Opens a file.
+     *
+     * @param content has the path {@code -} for stdin
      * @param encryptsCopy whether the copy of a pipe is encrypted
      * @param encoding null to detect it
      */
@@ -149,7 +151,7 @@ public final class InputFile implements AutoCloseable {
         return isGzip ? new GZIPInputStream(counted, 1 << 16) : counted;
     }
 
-    /** The text from its beginning. Its reads fail with a {@link CommandFailure}. */
+    /** Opens the text at its beginning. Its reads fail with a {@link CommandFailure}. */
     public Reader openText() {
         try {
             String remedy = "save the file as UTF-8, or name its encoding, such as --encoding windows-1252";
@@ -160,8 +162,8 @@ public final class InputFile implements AutoCloseable {
     }
 
     /**
-     * From now on tells the listener how many of the {@link #size} bytes a reader has read. What the listener throws
-     * ends the read.
+     * From now on, reports to the listener how many of the {@link #size} bytes a reader has read. The listener can end
+     * the read by throwing.
      */
     public void onProgress(LongConsumer listener) {
         progress = listener;
@@ -175,7 +177,7 @@ public final class InputFile implements AutoCloseable {
         return size;
     }
 
-    /** The beginning of the text. */
+    /** Returns the beginning of the text. */
     public String sample() {
         return sample;
     }
@@ -184,12 +186,12 @@ public final class InputFile implements AutoCloseable {
         return isSampleWhole;
     }
 
-    /** Such as {@code UTF-8, gzip}. */
+    /** Describes the encoding, as in {@code UTF-8, gzip}. */
     public String describeEncoding() {
         return encoding + (isGzip ? ", gzip" : "");
     }
 
-    /** A message about a line of this file. */
+    /** Returns a message about a line of this file. */
     public String at(long line, String sentence) {
         return name + ", line " + line + ": " + sentence;
     }
@@ -198,12 +200,15 @@ public final class InputFile implements AutoCloseable {
         return CommandFailure.failure(at(line, problem));
     }
 
-    /** Takes over the budget. */
+    /** Sets the memory budget of records, and takes ownership of it. */
     public void chargeRecordsTo(ParseBudget budget) {
         recordBudget = budget;
     }
 
-    /** Pays for the record that is being read. A reader closes it before each record. */
+    /**
+     * Returns the memory budget for the record that is being read. A reader closes it before each record, which
+     * releases the previous record's memory.
+     */
     public ParseBudget recordBudget() {
         return recordBudget;
     }

@@ -7,14 +7,14 @@ import io.ibid.core.value.Value;
 import io.ibid.transfer.message.Count;
 
 /**
- * Bounds the memory of one record while it is read, so that a missing bracket or a huge record is refused and does not
+ * Bounds the memory of one record while it is read, so that a missing bracket or a huge record is rejected and does not
  * fill the heap.
  */
 public final class RecordLimit {
-    /** What a value costs in the heap besides its characters, roughly. */
+    /** Roughly the heap that a value needs in addition to its characters. */
     public static final int VALUE_BYTES = 48;
 
-    /** The size that a stored document may have unless the database is set up otherwise. */
+    /** The default limit on the size of a stored document. */
     public static final long STANDARD_DOCUMENT_BYTES =
             ((Value.Int) Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.standard()).value();
 
@@ -30,7 +30,7 @@ public final class RecordLimit {
         return IMPORT_RECORD_BYTES.isExceededBy(bytes) || bytes > HEAP_SHARE;
     }
 
-    /** The refusal of a record. */
+    /** Returns the message for a record that is too large. */
     public static String problem() {
         return "the record that begins here is too large: the limit of a document is " + (STANDARD_DOCUMENT_BYTES >> 20)
                 + " MiB, and reading one may take " + Count.bytes(bytes()) + " of memory"

@@ -27,10 +27,10 @@ public final class TextReader extends Reader {
     private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER).flip();
     private final CharBuffer characters = CharBuffer.allocate(BUFFER).flip();
     private long line = 1;
-    /** The last character that was decoded, negative before the first one. */
+    /** The last character that was decoded, or a negative number before the first one. */
     private int previous = -1;
 
-    /** Takes over the stream. */
+    /** Takes ownership of the stream. */
     TextReader(InputStream in, Charset encoding, String name, String remedy) {
         this.in = in;
         this.decoder = encoding.newDecoder();
@@ -39,8 +39,8 @@ public final class TextReader extends Reader {
     }
 
     /**
-     * Reads UTF-8, or UTF-16 with a byte order mark. Never waits for more of the stream than the characters that are
-     * asked for.
+     * Returns a reader of UTF-8, or of UTF-16 with a byte order mark. It never waits for more of the stream than the
+     * requested characters need.
      */
     public static TextReader ofUnicode(InputStream in, String name) {
         try {
@@ -65,7 +65,7 @@ public final class TextReader extends Reader {
         return count;
     }
 
-    /** Refills the characters; false at the end. */
+    /** Refills the buffer of characters. Returns false at the end. */
     private boolean decodeMore() {
         int count = readBytes();
         boolean isStart = previous < 0;

@@ -20,7 +20,7 @@ public enum TransferThreshold implements Threshold {
     /** Members of a JSON object among which the list of its records is looked for. */
     IMPORT_SURVEYED_MEMBERS(Range.limit(100)),
 
-    /** Memory of one record while it is read, where an eighth of the heap would be more. */
+    /** The memory of one record while it is read, unless an eighth of the heap is less. */
     IMPORT_RECORD_BYTES(Range.limit(128 << 20)),
 
     /** Hashes of ids that are sorted in memory to find duplicates; more go through temporary files. */
@@ -29,7 +29,7 @@ public enum TransferThreshold implements Threshold {
     /** Hashes of possibly repeated ids for which the file is searched. */
     IMPORT_SUSPECTED_IDS(Range.limit(10_000)),
 
-    /** Size of an attachment that is imported over HTTP: what a server accepts by default. */
+    /** The maximum size of an attachment that is imported over HTTP, which is a server's default limit. */
     UPLOAD_BYTES(Range.limit(ListenerThreshold.HTTP_ATTACHMENT_BYTES.range().production())),
 
     /** Different warnings that are listed; the others are counted. */
@@ -38,7 +38,7 @@ public enum TransferThreshold implements Threshold {
     /** Bytes of an attachment in one line of an archive. */
     EXPORT_CHUNK_BYTES(Range.tunable(48 << 10, 1, 1_000)),
 
-    /** Attachments that an export remembers having written; one that it has forgotten is written again. */
+    /** The number of written attachments that an export remembers. Beyond it, an attachment may be written twice. */
     EXPORT_REMEMBERED_ATTACHMENTS(Range.tunable(100_000, 1, 2));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs

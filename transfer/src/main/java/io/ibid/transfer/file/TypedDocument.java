@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A document, and the types of its fields as far as JSON cannot tell them.
+ * A document, with the types of its fields that JSON cannot express.
  *
- * @param types what the DQL function {@code field_types} lists
+ * @param types the result of the DQL function {@code field_types}
  */
 public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
 
@@ -42,9 +42,13 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
         }
     }
 
-    /** @param path field names and array indexes */
+    /**
+     * The type of one field.
+     *
+     * @param path field names and array indexes
+     */
     public record TypedPath(List<Value> path, Type type) {
-        /** The names of the path, with dots between them. */
+        /** Returns the names of the path, separated by dots. */
         public String name() {
             return path.stream()
                     .map(step -> step instanceof Value.Text(String name) ? "." + name : "[]")
@@ -58,10 +62,10 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
     }
 
     /**
-     * Joins a document with its result of {@code field_types}. Base64 strings that JSON has made of binary values
+     * Joins a document with its result of {@code field_types}. Binary values that JSON has turned into Base64 strings
      * become binary again.
      *
-     * @throws IllegalArgumentException when the two do not belong together
+     * @throws IllegalArgumentException if the types do not fit the document
      */
     public static TypedDocument of(Value.Struct fields, Value fieldTypes) {
         if (fieldTypes.equals(Value.MISSING)) {
@@ -139,7 +143,7 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
         }
     }
 
-    /** The fields without one of them. */
+    /** Returns a copy of the fields without the named one. */
     public static Value.Struct without(Value.Struct fields, String name) {
         if (fields.indexOf(name) < 0) {
             return fields;
@@ -153,7 +157,7 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
         return others.build();
     }
 
-    /** The fields with this {@code _id}, in place of any that they have. */
+    /** Returns a copy of the fields with this {@code _id}, replacing any existing one. */
     public static Value.Struct withId(Value.Struct fields, Value id) {
         Value.Struct.Builder document = Value.Struct.builder(fields.size() + 1);
         for (int i = 0; i < fields.size(); i++) {
@@ -162,7 +166,7 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
         return document.put("_id", id).build();
     }
 
-    /** The types in the form that {@link #of} takes. */
+    /** Returns the types in the form that {@link #of} accepts. */
     public Value fieldTypes() {
         return new Value.Array(types.stream()
                 .<Value>map(typed -> Value.Struct.builder()
@@ -172,7 +176,7 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
                 .toList());
     }
 
-    /** The contents that the document's attachment tokens name. */
+    /** Returns the ids of the blobs that the document's attachment tokens name. */
     public List<AttachmentId> attachments() {
         return types.stream()
                 .filter(typed -> typed.type() == Type.ATTACHMENT)
@@ -180,7 +184,9 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
                 .toList();
     }
 
-    /** What an INSERT has to declare, such as {@code (`a` MAP (`n` COUNTER))}; empty when it needs no declarations. */
+    /**
+     * Returns the type declarations that an INSERT needs, such as {@code (`a` MAP (`n` COUNTER))}, or an empty string.
+     */
     public String declarations() {
         return types.isEmpty()
                 ? ""

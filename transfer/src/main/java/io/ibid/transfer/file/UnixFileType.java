@@ -18,7 +18,7 @@ public enum UnixFileType {
         this.bits = bits;
     }
 
-    /** False also when the file is missing, or the system is no Unix. */
+    /** Returns whether a file has this type. Returns false if the file is missing, or the system is not Unix. */
     public boolean isTypeOf(Path file) {
         try {
             return Files.getAttribute(file, "unix:mode") instanceof Integer mode && (mode & TYPE_BITS) == bits;

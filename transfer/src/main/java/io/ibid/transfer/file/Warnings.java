@@ -29,7 +29,7 @@ public final class Warnings {
         add(sentence, () -> sentence);
     }
 
-    /** Adds a warning, or counts it when the topic has one. */
+    /** Adds a warning, or only counts it if its topic already has one. */
     public void add(String topic, Supplier<String> sentence) {
         Warning first = byTopic.get(topic);
         if (first != null) {
@@ -51,17 +51,17 @@ public final class Warnings {
         }
     }
 
-    /** A value in quotes, shortened to the length that a message can take. */
+    /** Quotes a value, shortened to fit in a message. */
     public static String quote(String text) {
         return '"' + shorten(text, 60) + '"';
     }
 
-    /** Names with commas between them, shortened to the length that a message can take. */
+    /** Joins names with commas, shortened to fit in a message. */
     public static String names(List<String> names) {
         return shorten(String.join(", ", names), 300);
     }
 
-    /** At most so many characters of a string, with an ellipsis when there are more. */
+    /** Truncates a string to this many characters, and adds an ellipsis if it was longer. */
     public static String shorten(String text, int characters) {
         return text.codePointCount(0, text.length()) <= characters
                 ? text

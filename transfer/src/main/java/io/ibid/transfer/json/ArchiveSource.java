@@ -35,7 +35,11 @@ public final class ArchiveSource implements EntrySource {
     /** The collections to import, by their names in the archive. */
     private final Map<String, String> targets = new LinkedHashMap<>();
 
-    /** @param collection null for all; else the one to take of several, or the new name of the only one */
+    /**
+     * Reads the archive's header.
+     *
+     * @param collection null for all collections. Otherwise it selects one of several, or renames the only one
+     */
     public ArchiveSource(InputFile file, @Nullable String collection, Warnings warnings) {
         this.file = file;
         this.warnings = warnings;
@@ -54,8 +58,8 @@ public final class ArchiveSource implements EntrySource {
     }
 
     /**
-     * Earlier releases stored collections whose names no database accepts now. They must not keep the others from being
-     * imported.
+     * Renames a collection whose name is reserved now. Earlier releases stored such collections, and they must not keep
+     * the others from being imported.
      */
     private String unreserved(String name) {
         if (!name.startsWith(Names.SYSTEM)) {
@@ -191,7 +195,7 @@ public final class ArchiveSource implements EntrySource {
         return keys.toString();
     }
 
-    /** The content of an attachment, from the lines that follow its own. */
+    /** An attachment's blob, read from the lines that follow the attachment's line. */
     private final class Chunks extends InputStream {
         private final JsonTokens tokens;
         private final ContentDigest digest = new ContentDigest();
@@ -239,7 +243,7 @@ public final class ArchiveSource implements EntrySource {
             return count;
         }
 
-        /** Passes over what was not read, and returns the id of the whole content. */
+        /** Skips the unread rest, and returns the id of the whole blob. */
         AttachmentId finish() {
             while (unread > 0) {
                 nextChunk();

@@ -29,17 +29,21 @@ public final class ArchiveWriter implements DocumentWriter {
         line("ibid_archive", Value.of(VERSION), "collections", names);
     }
 
-    /** What follows belongs to this collection. */
+    /** Begins a collection, to which the following entries belong. */
     public void beginCollection(String name) throws IOException {
         line("collection", Value.of(name));
     }
 
-    /** @param row of {@code system:indexes} */
+    /**
+     * Writes an index.
+     *
+     * @param row the index's row of {@code system:indexes}
+     */
     public void addIndex(String name, Value.Struct row) throws IOException {
         line("index", Value.of(name), "fields", row.get("fields"));
     }
 
-    /** Writes a content; it has to precede the first document that refers to it. */
+    /** Writes a blob. It must precede the first document that refers to it. */
     public void addAttachment(AttachmentId id, long length, InputStream content) throws IOException {
         line("attachment", Value.of(id.toString()), "len", Value.of(length));
         for (long left = length; left > 0; ) {

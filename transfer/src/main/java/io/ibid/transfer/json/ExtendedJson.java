@@ -21,7 +21,7 @@ final class ExtendedJson {
         this.warnings = warnings;
     }
 
-    /** The plain value of an object with one member; the object itself when it is no known wrapper. */
+    /** Returns the plain value of an object with one member, or the object itself if it is not a known wrapper. */
     Value unwrap(Value object) {
         Value.Struct wrapper = (Value.Struct) object;
         Value plain = convert(wrapper.name(0), wrapper.value(0));
@@ -60,7 +60,7 @@ final class ExtendedJson {
         }
     }
 
-    /** A float if that keeps every digit, else a string. */
+    /** Returns a float if that keeps every digit, and otherwise a string. */
     private static Value decimal(String text) {
         BigDecimal exact = new BigDecimal(text);
         double rounded = exact.doubleValue();

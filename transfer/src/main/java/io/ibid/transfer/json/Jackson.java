@@ -14,7 +14,7 @@ public final class Jackson {
 
     private Jackson() {}
 
-    /** The names of fields are data: they may be as many and as long as strings. */
+    /** Returns a parser factory for field names that are data, and may be as many and as long as strings. */
     public static JsonFactoryBuilder factory(int textLengthMax) {
         return new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -25,7 +25,7 @@ public final class Jackson {
                         .build());
     }
 
-    /** What is wrong with the JSON, without its position. */
+    /** Describes a syntax error, without its position. */
     public static String problem(JsonProcessingException syntax) {
         String problem = ADVICE.matcher(syntax.getOriginalMessage()).replaceFirst("");
         return syntax instanceof StreamConstraintsException ? problem + ")" : problem;

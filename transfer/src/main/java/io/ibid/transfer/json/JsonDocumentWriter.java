@@ -12,7 +12,11 @@ public final class JsonDocumentWriter implements DocumentWriter {
     private final boolean asArray;
     private long documents;
 
-    /** @param asArray whether the lines together are one array */
+    /**
+     * Creates a writer.
+     *
+     * @param asArray whether the lines together form one array
+     */
     public JsonDocumentWriter(Writer out, boolean asArray) {
         this.out = out;
         this.asArray = asArray;

@@ -3,7 +3,7 @@ package io.ibid.transfer.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has said about a JSON file.
+ * The user's options for a JSON file.
  *
  * @param records the path to the records, see {@link RecordPath#parse}; null to detect it
  * @param keepsWrappers whether the wrappers of MongoDB's Extended JSON stay objects

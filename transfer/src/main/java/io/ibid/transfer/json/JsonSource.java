@@ -39,7 +39,7 @@ public final class JsonSource implements EntrySource {
         this.wrappers = options.keepsWrappers() ? UnaryOperator.identity() : new ExtendedJson(file, warnings)::unwrap;
     }
 
-    /** Whether the text begins like JSON with objects in it. */
+    /** Returns whether the text begins like JSON that contains objects. */
     public static boolean recognizes(InputFile file) {
         return START.matcher(file.sample()).lookingAt();
     }
@@ -97,7 +97,7 @@ public final class JsonSource implements EntrySource {
             }
         }
 
-        /** Follows one step of the path; false when the current value has no such member. */
+        /** Follows one step of the path. Returns false if the current value has no such member. */
         private boolean descend(int depth) {
             if (!tokens.isAt(JsonToken.START_OBJECT)) {
                 tokens.skip();

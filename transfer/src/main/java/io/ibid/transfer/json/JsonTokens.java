@@ -27,12 +27,16 @@ final class JsonTokens implements AutoCloseable {
     private final Warnings warnings;
     private final UnaryOperator<Value> wrappers;
     private final JsonParser parser;
-    /** Where the record begins that is being read or was read last. */
+    /** The line on which the current or the last record begins. */
     private long recordLine = 1;
 
     private long recordBytes;
 
-    /** @param wrappers converts each object whose only name begins with a dollar sign */
+    /**
+     * Opens the file at its beginning.
+     *
+     * @param wrappers converts each object whose only name begins with a dollar sign
+     */
     JsonTokens(InputFile file, Warnings warnings, UnaryOperator<Value> wrappers) {
         this.file = file;
         this.warnings = warnings;
@@ -53,7 +57,7 @@ final class JsonTokens implements AutoCloseable {
         this(file, warnings, UnaryOperator.identity());
     }
 
-    /** Moves to the next token; null at the end of the file. */
+    /** Moves to the next token, and returns it, or null at the end of the file. */
     @Nullable
     JsonToken next() {
         try {
@@ -63,7 +67,9 @@ final class JsonTokens implements AutoCloseable {
         }
     }
 
-    /** Inside an object, moves to the value of the next member and returns its name; null at the object's end. */
+    /**
+     * Inside an object, moves to the value of the next member and returns its name. Returns null at the object's end.
+     */
     @Nullable
     String nextMember() {
         if (next() != JsonToken.FIELD_NAME) {
@@ -104,7 +110,7 @@ final class JsonTokens implements AutoCloseable {
         }
     }
 
-    /** Roughly what the last record takes in memory. */
+    /** Returns roughly the size of the last record in memory. */
     long recordBytes() {
         return recordBytes;
     }
@@ -194,7 +200,11 @@ final class JsonTokens implements AutoCloseable {
         warnings.add(topic, () -> file.at(line(), sentence));
     }
 
-    /** @param valueLine where the value begins in which the parser has failed */
+    /**
+     * Converts the parser's exception.
+     *
+     * @param valueLine the line on which the value that failed to parse begins
+     */
     private CommandFailure failure(IOException broken, long valueLine) {
         if (!(broken instanceof JsonProcessingException syntax)) {
             return file.failure(valueLine, String.valueOf(broken.getMessage()));
@@ -206,7 +216,7 @@ final class JsonTokens implements AutoCloseable {
         if (problem.startsWith("Unexpected end-of-input")) {
             return file.failure(valueLine, "Not JSON: the file ends in the middle of a value");
         }
-        // The parser notices a line that lacks its end only in the next line.
+        // The parser notices an unfinished line only on the next line.
         long line =
                 file.name().isJsonLines() ? valueLine : parser.currentLocation().getLineNr();
         return file.failure(line, "Not JSON: " + problem);

@@ -17,7 +17,7 @@ record RecordPath(List<String> steps) {
      */
     static final String EVERY_MEMBER = "*";
 
-    /** Names with dots between them; a lone dot is {@link #TOP}. */
+    /** Parses names that are separated by dots. A lone dot is {@link #TOP}. */
     static RecordPath parse(String text) {
         return new RecordPath(
                 Stream.of(text.split("\\.")).filter(step -> !step.isEmpty()).toList());

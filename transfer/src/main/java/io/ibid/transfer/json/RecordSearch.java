@@ -21,21 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records in a file that is one object: an API's response, a CouchDB dump, GeoJSON, or records under their
- * ids. Takes one pass over that object and keeps only names. Where the object may as well be a document, it stays one,
- * with a warning. One use.
+ * ids. It makes one pass over that object and keeps only names. If the object could also be a document, it is imported
+ * as one, with a warning. An instance is used once.
  */
 final class RecordSearch {
-    /** A list of this name holds the records, whatever stands beside it. */
+    /** A list with one of these names holds the records, whatever other members are beside it. */
     private static final Set<String> RECORD_LISTS =
             Set.of("data", "rows", "records", "results", "docs", "documents", "features", "hits");
 
-    /** Members that describe a response. Beside nothing but such members, a list of any name holds the records. */
+    /**
+     * Matches the members that describe a response. A list of any name holds the records if only such members are
+     * beside it.
+     */
     private static final Pattern METADATA = Pattern.compile(
             "(?i)(total|page|per_?page|next|prev|has_?|meta|mutated|[_@$]).*"
                     + "|.*(count|cursor|version|token)|(generated|exported).*|(query)?type|(transaction|commit|request)_?id"
                     + "|offset|limit|skip|size|links|paging|pagination|status|code|ok|success|errors?|warnings|message|kind|object|url");
 
-    /** A list of this name names the cells of rows that are arrays. */
+    /** A list with one of these names gives the column names for rows that are arrays. */
     private static final Set<String> COLUMN_LISTS = Set.of("columns", "fields", "header", "headers");
 
     private static final int DEPTH_MAX = 3;
@@ -43,7 +46,7 @@ final class RecordSearch {
     private final JsonTokens tokens;
     private final List<RecordList> lists = new ArrayList<>();
     private final List<String> members = new ArrayList<>();
-    /** The member names of each nested object that has one of the lists in it. */
+    /** The member names of each nested object that contains one of the lists. */
     private final Map<RecordPath, Set<String>> nestedMembers = new HashMap<>();
 
     /** The lists of arrays, and the names of their cells. Only members of the top-level object count. */
@@ -55,20 +58,28 @@ final class RecordSearch {
     /** The names that all members of the top-level object have in common; null before the first member. */
     private @Nullable Set<String> sharedNames;
 
-    /** @param columns the field name for each cell of records that are arrays; empty when the records are objects */
+    /**
+     * Where the records are.
+     *
+     * @param columns the field name for each cell of records that are arrays; empty if the records are objects
+     */
     record Records(RecordPath path, List<String> columns) {
         static Records at(RecordPath path) {
             return new Records(path, List.of());
         }
     }
 
-    /** @param firstNames the member names of the list's first element; empty for an empty list */
+    /**
+     * A list that may hold the records.
+     *
+     * @param firstNames the member names of the list's first element; empty for an empty list
+     */
     private record RecordList(RecordPath path, Set<String> firstNames) {
         String name() {
             return path.steps().getLast();
         }
 
-        /** CouchDB wraps each document once more. */
+        /** Returns the path of the records. CouchDB wraps each document in another object. */
         RecordPath records() {
             return firstNames.containsAll(List.of("id", "key", "doc")) ? path.then("doc") : path;
         }
@@ -88,7 +99,10 @@ final class RecordSearch {
         }
     }
 
-    /** False as soon as the file turns out to be something else than one object without {@code _id}. */
+    /**
+     * Scans the top-level object. Returns false as soon as the file proves not to be a single object without
+     * {@code _id}.
+     */
     private boolean surveyLoneObject() {
         if (tokens.next() != JsonToken.START_OBJECT) {
             return false;
@@ -114,7 +128,7 @@ final class RecordSearch {
     }
 
     /**
-     * Passes over the current value and notes the lists of objects in it. Returns the member names if the value is an
+     * Scans the current value, and records the lists of objects in it. Returns the member names if the value is an
      * object.
      */
     private Set<String> survey(RecordPath path) {
@@ -127,7 +141,11 @@ final class RecordSearch {
         return new HashSet<>();
     }
 
-    /** @param path null when lists inside the object are of no interest */
+    /**
+     * Scans an object, and returns its member names.
+     *
+     * @param path null to ignore the lists inside the object
+     */
     private Set<String> surveyObject(@Nullable RecordPath path) {
         Set<String> names = new LinkedHashSet<>();
         int listsBefore = lists.size();
@@ -221,7 +239,7 @@ final class RecordSearch {
                                 && !list.firstNames().isEmpty()));
     }
 
-    /** The members that an import of the list at this path leaves out, on every level above the list. */
+    /** Returns the members that an import of the list at this path omits, on every level above the list. */
     private List<String> membersBeside(RecordPath path) {
         List<String> others = new ArrayList<>();
         RecordPath parent = RecordPath.TOP;

@@ -17,12 +17,12 @@ public final class CommandFailure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** The command was understood and did not succeed: exit code 1. */
+    /** Returns a failure with exit code 1: the command was understood and did not succeed. */
     public static CommandFailure failure(String sentence) {
         return new CommandFailure(FAILURE, sentence);
     }
 
-    /** The command cannot be run as it was given: exit code 2. */
+    /** Returns a failure with exit code 2: the command cannot be run as it was given. */
     public static CommandFailure usage(String sentence) {
         return new CommandFailure(USAGE, sentence);
     }

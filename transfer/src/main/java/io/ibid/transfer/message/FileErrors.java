@@ -7,11 +7,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 
-/** Words for failed file operations. The message of many exceptions of {@code java.nio.file} is only the path. */
+/** Describes failed file operations. The message of many exceptions of {@code java.nio.file} is only the path. */
 public final class FileErrors {
     private FileErrors() {}
 
-    /** The cause alone, without the path. */
+    /** Returns the cause alone, without the path. */
     public static String reason(IOException failure) {
         return switch (failure) {
             case NoSuchFileException missing -> "no such file or folder";

@@ -5,24 +5,24 @@ import io.ibid.core.value.Value;
 import java.util.HexFormat;
 
 /**
- * Escapes the characters that a terminal would obey instead of showing: control characters and those that turn the
- * writing direction. Every text that comes from a database, a file or a server passes through here before it is
+ * Escapes the characters that a terminal would interpret instead of showing: control characters, and those that change
+ * the writing direction. Every string from a database, a file or a server passes through this class before it is
  * printed.
  */
 public final class Printable {
     private Printable() {}
 
-    /** The text on one line. */
+    /** Escapes a string so that it stays on one line. */
     public static String line(String text) {
         return escape(text, "");
     }
 
-    /** The text with its line breaks and tabs. */
+    /** Escapes a string, but keeps its line breaks and tabs. */
     public static String lines(String text) {
         return escape(text.replace("\r\n", "\n"), "\n\t");
     }
 
-    /** JSON that parses to the same value. JSON itself requires escapes only below U+0020. */
+    /** Returns printable JSON that parses to the same value. JSON itself requires escapes only below U+0020. */
     public static String json(Value value) {
         return line(Json.write(value));
     }

@@ -1,16 +1,16 @@
 package io.ibid.transfer.message;
 
-/** Shows how far one phase of a long task is, until it is closed. */
+/** Shows the progress of one phase of a long task, until it is closed. */
 public interface Progress extends AutoCloseable {
     /**
-     * Shows how far the work is.
+     * Updates the progress.
      *
-     * @param done how much of {@code total} is done, in any unit; a total of 0 or less is unknown
-     * @param documents how many documents that is
+     * @param done how much of {@code total} is done, in any unit. A total of 0 or less means unknown
+     * @param documents the number of documents done
      */
     void update(long done, long total, long documents);
 
-    /** False if nobody sees it, so that finding the total would be wasted. */
+    /** Returns false if the progress is not displayed, so that computing the total would be wasted. */
     default boolean isShown() {
         return true;
     }

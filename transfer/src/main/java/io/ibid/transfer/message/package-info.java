@@ -1,6 +1,6 @@
 /**
- * What a user is told, at a terminal or over HTTP: failures, progress, readable numbers and escaped text. Nothing here
- * prints.
+ * Messages for a user, at a terminal or over HTTP: failures, progress, readable numbers and escaped text. This package
+ * prints nothing itself.
  */
 @NullMarked
 package io.ibid.transfer.message;
