@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid classpath}: those jars of this process that an app with the SDK needs. */
+/** {@code ./ibid classpath}: prints the jars of this process that an app with the SDK needs. */
 @Command(
         name = "classpath",
         description = "Print the class path of the SDK, for javac, java and jshell.",
@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
         footer = "  jshell --class-path \"$(./ibid classpath)\"")
 final class ClasspathCommand implements Callable<Integer> {
     /**
-     * {@code ArchiveTest} compares these with the artifacts' dependencies. The other jars would replace an app's
-     * logging, for example.
+     * The jars of {@code ibid-lite}; {@code ArchiveTest} compares them with the artifacts' dependencies. The other jars
+     * of this process are omitted because they would, for example, replace an app's logging.
      */
     private static final String LITE_JARS =
             "ibid-(lite|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";

@@ -8,7 +8,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code ./ibid example}: the examples run in a Java of their own, which the launcher starts. */
+/**
+ * The help and the usage errors of {@code ./ibid example}. The launcher starts the examples itself, in a JVM of their
+ * own.
+ */
 @Command(
         name = "example",
         description = "Run one of the small programs in examples/: " + ExampleCommand.NAMES + ".",

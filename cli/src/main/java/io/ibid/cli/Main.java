@@ -53,7 +53,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code ./ibid}: the root of all commands, and how each of them ends. */
+/** {@code ./ibid}: the root of all commands. It also turns their failures into messages and exit codes. */
 @Command(
         name = "./ibid",
         description = "An offline-first document database that syncs peer to peer and with a server.",
@@ -116,7 +116,7 @@ public final class Main implements Runnable {
         System.exit(code);
     }
 
-    /** Runs one command inside this process; returns its exit code. */
+    /** Runs one command inside this process, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
         try {
             int code = commandLine().setOut(out).setErr(err).execute(arguments);
@@ -221,7 +221,7 @@ public final class Main implements Runnable {
             case IbidException failure ->
                 Console.error(err, Configuration.explain(line.getCommandSpec(), sentence(failure)));
             default -> {
-                // Not foreseen, so it is a mistake in the program: whoever reports it needs the place.
+                // An unexpected exception is a bug, and a bug report needs the stack trace.
                 Console.error(err, "unexpected: " + problem);
                 problem.printStackTrace(err);
             }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 public final class AttachmentsCommand extends ResourceCommand {
     private static final String UNREFERENCED = "unreferenced-attachments";
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         LIST,
         ERASE

@@ -28,7 +28,7 @@ public final class AuthorityCommand extends ResourceCommand {
     private static final List<String> FIELDS =
             List.of("state", "generation", "rotatedAt", "fingerprint", "previousFingerprint");
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         SHOW,
         ROTATE,

@@ -15,7 +15,7 @@ public record ClusterStatus(Value.Struct cluster) {
         List<Value.Struct> servers = rows(cluster, "servers");
         out.println(Count.of(servers.size(), "server") + " in the cluster " + text(cluster.get("id")) + ", on Kafka at "
                 + text(kafka.get("brokers")));
-        // Not shortened to the terminal's width, since an error ends with its remedy.
+        // The table is not truncated to the terminal's width, since an error ends with its remedy.
         serverTable(servers).print(out, Integer.MAX_VALUE);
         out.println();
         replicaTable(servers).print(out, Integer.MAX_VALUE);

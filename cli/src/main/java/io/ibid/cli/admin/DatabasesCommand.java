@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "  ./ibid databases recover shop --keep replica --url http://127.0.0.1:4080 --api-key KEY"
         })
 public final class DatabasesCommand extends ResourceCommand {
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         CREATE,
         LIST,

@@ -85,7 +85,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /** Waits for the outcome of the attempts that a peer which has just started is still making. */
+    /** Reads the findings, and waits for a limited time while a peer that has just started is still connecting. */
     private Findings settledFindings(StatementClient client) throws InterruptedException {
 
         for (long waitedMs = 0; ; waitedMs += RETRY_MS) {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code ./ibid feeds} that say where events go. */
+/** The options of {@code ./ibid feeds} that define the sink. */
 final class FeedSinkOptions {
     @Option(names = "--webhook", paramLabel = "URL", description = "Post each event to this URL.")
     private @Nullable String webhook;
@@ -64,7 +64,7 @@ final class FeedSinkOptions {
         return topic != null || brokers != null || properties != null || partitions != null;
     }
 
-    /** The sink's type, and the fields that were given. */
+    /** Returns the sink's type, and the fields that were given. */
     Value.Struct request() {
         if (isWebhook() && isKafka()) {
             throw CommandFailure.usage("a feed has one sink: give the options of a webhook or of Kafka, not both");

@@ -35,7 +35,7 @@ public final class FeedsCommand extends ResourceCommand {
             List.of("name", "collection", "condition", "sink", "state", "lagEvents", "lagSeconds", "error");
     private static final long RETENTION_BYTES_MAX = 1L << 50;
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         CREATE,
         LIST,
@@ -190,7 +190,7 @@ public final class FeedsCommand extends ResourceCommand {
                 .build();
     }
 
-    /** A generated secret goes to stdout alone, so that a script can capture it. */
+    /** Prints the result. A generated secret is the only output on stdout, so that a script can capture it. */
     private void report(String verb, Value.Struct feed) {
         String sentence = verb + " the feed " + Printable.json(feed.get("name"));
         if (!isJson() && feed.get("secret") instanceof Value.Text(String secret)) {

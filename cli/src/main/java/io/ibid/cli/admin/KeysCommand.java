@@ -33,7 +33,7 @@ public final class KeysCommand extends ResourceCommand {
     private static final List<String> COLUMNS =
             List.of("name", "role", "createdAt", "createdBy", "expiresAt", "lastUsedAt");
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         CREATE,
         LIST,
@@ -133,7 +133,7 @@ public final class KeysCommand extends ResourceCommand {
         }
     }
 
-    /** Only the key goes to stdout, so that a script can capture it. */
+    /** Prints a new key. It is the only output on stdout, so that a script can capture it. */
     private void printCreated(Value.Struct created) {
         if (!(created.get("key") instanceof Value.Text(String key))) {
             throw CommandFailure.failure("the server's response has no key");

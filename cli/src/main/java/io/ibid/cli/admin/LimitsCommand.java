@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "  ./ibid limits set --database shop --disk default --url http://127.0.0.1:4080 --api-key KEY"
         })
 public final class LimitsCommand extends ResourceCommand {
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         SHOW,
         SET

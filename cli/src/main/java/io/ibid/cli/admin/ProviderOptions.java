@@ -87,7 +87,7 @@ final class ProviderOptions {
     @Option(names = "--dev-token-file", paramLabel = "FILE", description = "A file that holds that token.")
     private @Nullable Path developmentTokenFile;
 
-    /** How many types of providers the given options belong to. */
+    /** Returns how many types of providers the given options belong to. */
     long typeCount() {
         return Stream.of(isWebhook(), isOidc(), isDevelopment())
                 .filter(isGiven -> isGiven)
@@ -108,7 +108,7 @@ final class ProviderOptions {
         return developmentToken != null || developmentTokenFile != null;
     }
 
-    /** The definition of the provider, without its name. */
+    /** Returns the definition of the provider, without its name. */
     Value.Struct definition() {
         return isWebhook() ? webhook() : isOidc() ? oidc() : development();
     }

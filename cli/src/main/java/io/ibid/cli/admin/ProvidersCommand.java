@@ -32,7 +32,7 @@ public final class ProvidersCommand extends ResourceCommand {
     private static final String PATH = "auth/providers";
     private static final List<String> COLUMNS = List.of("name", "type", "source", "origin", "issuer", "audience");
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         SET,
         LIST,

@@ -38,12 +38,12 @@ abstract class ResourceCommand implements Callable<Integer> {
     /** Rejects the options that do not fit the action. */
     abstract void checkOptions();
 
-    /** The database of the resources; null for the one that the URL addresses. */
+    /** Returns the database of the resources, or null for the one that the URL addresses. */
     abstract @Nullable String database();
 
     abstract void run(ApiClient api);
 
-    /** The name of a resource, which the user gives either with {@code --name} or after the action. */
+    /** Returns the name of a resource, which the user gives either with {@code --name} or after the action. */
     static String oneName(String noun, @Nullable String option, @Nullable String positional) {
         String name = option == null ? positional : option;
         if (name == null || (option != null && positional != null)) {

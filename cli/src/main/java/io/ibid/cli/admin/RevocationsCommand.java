@@ -33,7 +33,7 @@ public final class RevocationsCommand extends ResourceCommand {
     private static final String PATH = "auth/revocations";
     private static final List<String> COLUMNS = List.of("createdAt", "filter", "args", "reason", "_id");
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         CREATE,
         LIST
@@ -126,7 +126,7 @@ public final class RevocationsCommand extends ResourceCommand {
         if (user == null) {
             return condition(Objects.requireNonNull(filter), Map.of());
         }
-        // A login that an earlier release has issued names no provider, and must not escape.
+        // A login that an earlier release has issued names no provider, and must be revoked too.
         return provider == null
                 ? condition("userID = :user", Map.of("user", Value.of(user)))
                 : condition(

@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid status}: who a running server or peer syncs with, and what it asks for. */
+/** {@code ./ibid status}: shows the collections, the remote peers and the subscriptions of a database. */
 @Command(
         name = "status",
         description = {
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = "  ./ibid status --url http://127.0.0.1:4080 --api-key KEY")
 public final class StatusCommand implements Callable<Integer> {
-    /** {@code --format json} has all of them. */
+    /** The number of degradations in the text output. {@code --format json} lists all of them. */
     private static final int SHOWN_DEGRADATIONS = 20;
 
     private static final int MESH_LINES = 60;
@@ -72,7 +72,7 @@ public final class StatusCommand implements Callable<Integer> {
             }
             Value.Struct cluster = api == null ? null : clusterOf(api);
             if (cluster != null && !format.isJson()) {
-                // At once, because the statements below fail while the database has no leader.
+                // Print the cluster first, because the statements below fail while the database has no leader.
                 new ClusterStatus(cluster).print(spec.commandLine().getOut());
                 spec.commandLine().getOut().flush();
             }
@@ -107,7 +107,7 @@ public final class StatusCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Null for a single server, and for a key that may not see the cluster. */
+    /** Returns the cluster's status, or null for a single server, and for a key that may not see the cluster. */
     private static Value.@Nullable Struct clusterOf(ApiClient api) {
         Value.Struct cluster = api.getIfAvailable("cluster");
         return cluster != null && cluster.get("id") instanceof Value.Text ? cluster : null;
@@ -177,12 +177,18 @@ public final class StatusCommand implements Callable<Integer> {
                 .elements().stream().map(Value.Struct.class::cast).toList();
     }
 
-    /** The other rows of {@code system:sync_peers} are addresses at which no peer has answered. */
+    /**
+     * Returns whether a row of {@code system:sync_peers} is a peer. The other rows are addresses at which no peer has
+     * responded.
+     */
     private static boolean isPeer(Value.Struct row) {
         return !row.get("role").equals(Value.NULL);
     }
 
-    /** Not shortened to the terminal's width, since an error ends with its remedy. */
+    /**
+     * Prints addresses and errors. The table is not truncated to the terminal's width, since an error ends with its
+     * remedy.
+     */
     private static void printConnections(PrintWriter out, List<Value.Struct> peers) {
         Table table = new Table(List.of("address or peer", "status", "last error"));
         for (Value.Struct row : peers) {

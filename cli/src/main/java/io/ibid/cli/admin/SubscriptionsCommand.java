@@ -36,14 +36,14 @@ import picocli.CommandLine.Spec;
             "  ./ibid subscriptions remove --url http://127.0.0.1:4080 --api-key KEY 'SELECT * FROM orders'"
         })
 public final class SubscriptionsCommand implements Callable<Integer> {
-    /** Adds the subscription with the fields {@code :query} and {@code :args}, unless it is there. */
+    /** Adds the subscription with the fields {@code :query} and {@code :args}, unless it exists. */
     public static final String ADD =
             "INSERT INTO system:sync_subscriptions VALUES ({'query': :query, 'args': :args}) ON ID CONFLICT DO NOTHING";
 
     private static final String LIST = "SELECT * FROM system:sync_subscriptions";
     private static final String REMOVE = "DELETE FROM system:sync_subscriptions WHERE _id IN :ids";
 
-    /** What to do. */
+    /** The command's actions. */
     enum Action {
         LIST,
         ADD,
@@ -112,7 +112,10 @@ public final class SubscriptionsCommand implements Callable<Integer> {
         }
     }
 
-    /** The peer may have either mode in force: what its subscription is called depends on it. */
+    /**
+     * Returns the subscription's ids with and without strict mode, because the id depends on the mode, and the peer may
+     * use either.
+     */
     private static Value.Struct ids(String query, Value.Struct arguments) {
         List<Value> ids = List.of(
                 Value.of(SubscriptionQuery.prepare(query, StatementOptions.FLEXIBLE, arguments)
@@ -125,7 +128,7 @@ public final class SubscriptionsCommand implements Callable<Integer> {
     private static List<Value> changed(StatementClient client, String statement, Value.Struct arguments) {
         try (Answer answer = client.execute(statement, arguments)) {
             while (answer.next() != null) {
-                // a mutation without RETURNING has no rows
+                // A mutation without RETURNING has no rows.
             }
             return answer.mutatedIds();
         }

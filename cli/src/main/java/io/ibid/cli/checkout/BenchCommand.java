@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid bench}: measure against other systems. */
+/** {@code ./ibid bench}: benchmarks Ibid against other systems. */
 @Command(
         name = "bench",
         description = "Benchmark Ibid against other systems, alternating with them in the same run.",

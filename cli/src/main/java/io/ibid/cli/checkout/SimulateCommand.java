@@ -30,7 +30,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid simulate}: the unmodified core in a seeded run of lossy links, partitions, crashes and power cuts. */
+/**
+ * {@code ./ibid simulate}: runs the unmodified core under seeded faults: lossy links, partitions, crashes and power
+ * cuts.
+ */
 @Command(
         name = "simulate",
         description = {
@@ -49,8 +52,8 @@ import picocli.CommandLine.Spec;
         })
 public final class SimulateCommand implements Callable<Integer> {
     /**
-     * Histories of a single document before each run. Storms have none, since they would repeat those of the same seeds
-     * without a storm.
+     * The number of random histories of a single document that are checked before each run. Storms check none, since
+     * they would repeat those of the same seeds without a storm.
      */
     private static final int HISTORIES = 50;
 
@@ -59,7 +62,9 @@ public final class SimulateCommand implements Callable<Integer> {
     private static final long LAST = 20;
     private static final long LONG_LAST = 5_000;
     private static final int SEEDS_PER_LINE = 100;
-    /** So many runs must have heard everything that peers can say; in fewer, chance may leave something out. */
+    /**
+     * From this many runs on, every kind of message must have been sent. In fewer runs, one may be missing by chance.
+     */
     private static final int HEARING_RUNS = 200;
 
     private static final int PEERS_MAX = 1_000;
@@ -156,10 +161,11 @@ public final class SimulateCommand implements Callable<Integer> {
         Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
         long[] range = range();
         if (System.getProperty("ibid.log") == null) {
-            // Simulated disks fail all the time; that the databases say so is no news here. Read when logging starts.
+            // Simulated disks fail all the time, so the databases' logs are only noise. The property is read when
+            // logging starts.
             System.setProperty("ibid.log", "OFF");
         }
-        // Started here: when several runs start it at once, SLF4J prints a warning.
+        // Start SLF4J here, because it prints a warning when several runs start it concurrently.
         LoggerFactory.getILoggerFactory();
         if (isCluster || ablation == Ablation.NOFENCE) {
             return failovers(range, ablation);
@@ -175,9 +181,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /**
-     * All seeds of a range, up to the first that violates an invariant.
+     * Runs all seeds of a range, up to the first that violates an invariant.
      *
-     * @param seedsPerLine how often a line says how far it is
+     * @param seedsPerLine the number of seeds after which a line of progress is printed
      */
     private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
         PrintWriter out = spec.commandLine().getOut();
@@ -237,7 +243,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return hasRadios ? options.withRadios() : inShops ? options.inShops() : options;
     }
 
-    /** What nobody ever said was not tried: the runs prove less than they seem to. */
+    /** Fails if a kind of message was never sent, because the runs then prove less than they seem to. */
     static void requireAll(SortedSet<String> messages) {
         List<String> unseen = SimulationRuns.unseen(messages);
         if (!unseen.isEmpty()) {
@@ -246,7 +252,7 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    /** Many runs, and one of many peers. */
+    /** Runs {@code --long}: many seeds, and then one run with many peers. */
     private int lasting(long[] range) {
         if (broken != null || isStormy || traced || shrunk) {
             throw CommandFailure.usage("--long can only be combined with --seed, --seeds and --peers");
@@ -269,7 +275,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** All seeds of a range as runs of a cluster, up to the first that violates an invariant. */
+    /** Runs all seeds of a range as a cluster, up to the first that violates an invariant. */
     private int failovers(long[] range, Ablation ablation) {
         if (peers != 0 || isStormy || thresholds != null || isLong || shrunk) {
             throw CommandFailure.usage("--cluster can only be combined with --seed, --seeds, --trace and --break");
@@ -296,7 +302,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** One seed, with everything that happens. */
+    /** Runs one seed, and traces or shrinks it. */
     private int single(long only, Ablation ablation) {
         if (seed == null) {
             throw CommandFailure.usage("--trace and --shrink need --seed");

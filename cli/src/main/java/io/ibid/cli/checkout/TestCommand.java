@@ -7,14 +7,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** {@code ./ibid test}: the tests run in Maven, which the launcher starts. */
+/** The help of {@code ./ibid test}. The launcher runs the tests itself, with Maven. */
 @Command(
         name = "test",
         description = "Run the tests: everything that continuous integration runs.",
         footerHeading = "%nExample:%n",
         footer = "  ./ibid test --quick")
 public final class TestCommand implements Callable<Integer> {
-    /** Whatever its options will be, the answer is the same. */
+    /** Accepts any options, since the command only prints an error. */
     @Unmatched
     @SuppressWarnings("UnusedVariable")
     private List<String> arguments = new ArrayList<>();

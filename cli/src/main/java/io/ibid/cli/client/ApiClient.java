@@ -44,7 +44,7 @@ public final class ApiClient implements AutoCloseable {
     static final int PROBLEM_BYTES_MAX = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Short, because a server that has no leader waits for one before it responds. */
+    /** The pause between retries. It is short, because a server that has no leader waits for one before it responds. */
     private static final long RETRY_PAUSE_MS = 250;
 
     private final HttpClient http;
@@ -52,17 +52,17 @@ public final class ApiClient implements AutoCloseable {
     private final @Nullable String apiKey;
     private final @Nullable Path ca;
 
-    /** A client that trusts the system's CAs. */
+    /** Creates a client that trusts the system's CAs. */
     public ApiClient(String url, @Nullable String database, @Nullable String apiKey) {
         this(url, database, apiKey, null);
     }
 
     /**
-     * A client for one database of one server.
+     * Creates a client for one database of one server.
      *
      * @param url {@code http://host:port}, with or without a path
-     * @param database the database to name in the path; null: the one that the URL addresses
-     * @param ca the PEM file of the CAs to trust; null: the system's
+     * @param database the database to name in the path; null for the one that the URL addresses
+     * @param ca the PEM file of the CAs to trust; null for the system's CAs
      */
     public ApiClient(String url, @Nullable String database, @Nullable String apiKey, @Nullable Path ca) {
         this.base = base(url, database);
@@ -95,12 +95,16 @@ public final class ApiClient implements AutoCloseable {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** The scheme, host and port. */
+    /** Returns the scheme, host and port. */
     public String origin() {
         return base.getScheme() + "://" + base.getAuthority();
     }
 
-    /** @param path below {@code /api/v5/}, such as {@code keys} */
+    /**
+     * Begins a request.
+     *
+     * @param path the path below {@code /api/v5/}, such as {@code keys}
+     */
     public HttpRequest.Builder request(String path) {
         URI url = URI.create(base + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(url);
@@ -116,7 +120,7 @@ public final class ApiClient implements AutoCloseable {
         return object(send(request, new Cancellation()));
     }
 
-    /** As {@link #call} with GET, but returns null if the server lacks the route, or does not show it to this key. */
+    /** Works like {@link #call} with GET, but returns null if the server lacks the route, or denies it to this key. */
     public Value.@Nullable Struct getIfAvailable(String path) {
         HttpResponse<InputStream> response = send(request(path), new Cancellation());
         if (List.of(401, 403, 404).contains(response.statusCode())) {
@@ -144,8 +148,8 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query.
-     * While a cluster responds that it is unavailable and has changed nothing, the request is repeated.
+     * Sends the request, and waits for the head of the response. Cancelling disconnects, which makes the server stop a
+     * query. The request is retried while a cluster responds that it is unavailable and has changed nothing.
      */
     public HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
         if (apiKey != null) {
@@ -165,7 +169,7 @@ public final class ApiClient implements AutoCloseable {
         return response;
     }
 
-    /** Leaves the body unread. */
+    /** Returns whether the response is {@code cluster/unavailable}. The body can still be read afterwards. */
     private boolean isClusterUnavailable(HttpResponse<InputStream> response) {
         if (response.statusCode() != 503) {
             return false;
@@ -214,11 +218,11 @@ public final class ApiClient implements AutoCloseable {
         try {
             response.body().close();
         } catch (IOException alreadyBroken) {
-            // Whoever reads it gets the same news.
+            // The reader of the body gets the same error.
         }
     }
 
-    /** The failure of a connection that could not be made, or broke. */
+    /** Returns the failure for a connection that could not be made, or broke. */
     public CommandFailure unanswered(@Nullable Throwable cause) {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
             return CommandFailure.failure("cannot connect to " + origin());
@@ -251,7 +255,7 @@ public final class ApiClient implements AutoCloseable {
                         : "it was not issued by a CA of --ca " + ca);
     }
 
-    /** Reads a response that is no success, and gives what the server says is wrong. */
+    /** Reads an error response, and returns a failure with the server's description. */
     public CommandFailure refusal(HttpResponse<InputStream> response) {
         byte[] body;
         try (InputStream stream = response.body()) {
@@ -273,7 +277,7 @@ public final class ApiClient implements AutoCloseable {
                 + response.statusCode() + firstLine(body));
     }
 
-    /** A field of the server's error; null when it is something in between that answers, in its own words. */
+    /** Returns a field of the server's error, or null if the body has another format, as when a proxy has responded. */
     private static @Nullable String errorField(byte[] body, String name) {
         try {
             return Json.parse(body) instanceof Value.Struct envelope

@@ -13,7 +13,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /**
- * Copies a server's backup into a stream. The caller verifies it: a server that fails half-way says so inside the body.
+ * Copies a server's backup into a stream. The caller must verify the backup, because a server that fails midway reports
+ * that inside the body.
  */
 public final class BackupDownload {
     private static final int BLOCK_BYTES = 256 << 10;
@@ -21,9 +22,11 @@ public final class BackupDownload {
     private BackupDownload() {}
 
     /**
+     * Downloads a backup.
+     *
      * @param isOneDatabase whether to back up only the client's database, even with the operator key
-     * @throws IOException when {@code out} fails
-     * @throws CommandFailure when the server refuses, falls silent or goes away
+     * @throws IOException if {@code out} fails
+     * @throws CommandFailure if the server rejects the request, stalls or disconnects
      */
     public static void run(ApiClient api, boolean isOneDatabase, boolean mustBeEncrypted, OutputStream out)
             throws IOException {

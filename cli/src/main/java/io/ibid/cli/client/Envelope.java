@@ -19,11 +19,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON object that answers a statement, read member by member, so that its rows are never in memory together.
- * Members before the rows are known at once, those behind them after the last row.
+ * The JSON response to a statement, read member by member, so that its rows are never in memory together. The members
+ * before the rows are known immediately, and the members after them once the last row has been read.
  */
 final class Envelope implements AutoCloseable {
-    /** The most values and characters in one row, and in all other members together. */
+    /** The maximum number of values and characters in one row, and in all other members together. */
     static final int SIZE_MAX = 16 << 20;
 
     private static final JsonFactory JSON = Jackson.factory(SIZE_MAX).build();
@@ -34,7 +34,7 @@ final class Envelope implements AutoCloseable {
     private boolean isInRows;
     private long size;
 
-    /** Takes over the stream, and reads up to the first row. */
+    /** Takes ownership of the stream, and reads up to the first row. */
     Envelope(InputStream body, Cancellation cancellation) {
         this.cancellation = cancellation;
         try {
@@ -46,12 +46,12 @@ final class Envelope implements AutoCloseable {
         }
     }
 
-    /** A member that is no row, MISSING when it was not read yet or is not there. */
+    /** Returns a member other than the rows, or MISSING if it is absent or has not been read yet. */
     Value get(String name) {
         return members.getOrDefault(name, Value.MISSING);
     }
 
-    /** The next row, null after the last one. */
+    /** Returns the next row, or null after the last one. */
     Value.@Nullable Struct next() {
         size = 0;
         try {

@@ -6,7 +6,7 @@ import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An answer that is read from the connection row by row. */
+/** A result that is read from the connection row by row. */
 final class HttpAnswer implements Answer {
     private final Envelope envelope;
 
@@ -54,7 +54,7 @@ final class HttpAnswer implements Answer {
         return number("totalWarningsCount");
     }
 
-    /** A server may also say with status 200 that something is wrong, behind the rows. */
+    /** Throws if the response has an error, which a server may report after the rows, despite the status 200. */
     void requireSuccess() {
         if (envelope.get("error") instanceof Value.Struct error
                 && error.get("description") instanceof Value.Text description) {

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Statements over {@code POST /api/v5/store/execute}, which servers and peers with an HTTP port answer. */
+/** Runs statements through {@code POST /api/v5/store/execute}, which servers and peers with an HTTP port serve. */
 public final class HttpStatementClient implements StatementClient {
     private static final long POLL_MS = 1_000;
 
@@ -53,7 +53,10 @@ public final class HttpStatementClient implements StatementClient {
         }
     }
 
-    /** The body is JSON, or CBOR where JSON would lose a binary value or exceed the server's limit with its escapes. */
+    /**
+     * Builds the request. The body is JSON, or CBOR where JSON would lose a binary value or exceed the server's limit
+     * with its escapes.
+     */
     private HttpRequest.Builder post(Value.Struct body) {
         byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
         boolean isCbor = holdsBinary(body) || ServerThreshold.HTTP_BODY_BYTES.isExceededBy(json.length);
@@ -107,7 +110,7 @@ public final class HttpStatementClient implements StatementClient {
         return null;
     }
 
-    /** An earlier release does not report its limit, so the default is assumed. */
+    /** Checks the server's limit. An earlier release does not report its limit, so the default is assumed. */
     @Override
     public @Nullable String attachmentRefusal(long length) {
         long limit = whoAmI().get("maxAttachmentBytes") instanceof Value.Int(long bytes)

@@ -8,11 +8,11 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.transfer.client.LocalAnswer;
 import io.ibid.transfer.client.LocalDatabaseClient;
 
-/** Statements on a database that this process has open. */
+/** Runs statements on a database that this process has open. */
 public final class LocalStatementClient extends LocalDatabaseClient implements StatementClient {
     private final OpenDatabase database;
 
-    /** Takes over the database and closes it. */
+    /** Takes ownership of the database, which is closed with this client. */
     public LocalStatementClient(OpenDatabase database) {
         super(database);
         this.database = database;

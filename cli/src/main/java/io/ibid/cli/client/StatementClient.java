@@ -6,19 +6,17 @@ import io.ibid.transfer.client.DatabaseClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL.
- */
+/** Runs DQL statements, either in a folder that this process opens, or on a server or peer that is reached by URL. */
 public interface StatementClient extends DatabaseClient, AutoCloseable {
 
     /**
-     * Shows the result of a query now and whenever it may have changed, until the watch is closed.
+     * Delivers the result of a query now and whenever it may have changed, until the watch is closed.
      *
-     * @throws io.ibid.core.error.IbidException when the statement cannot be watched
+     * @throws io.ibid.core.error.IbidException if the statement cannot be watched
      */
     Watch watch(String statement, Value.Struct arguments, WatchListener listener);
 
-    /** All rows of a query with a small result. */
+    /** Returns all rows of a query with a small result. */
     default List<Value.Struct> rows(String query) {
         List<Value.Struct> rows = new ArrayList<>();
         try (Answer answer = execute(query, Value.Struct.EMPTY)) {
@@ -29,35 +27,36 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
         return rows;
     }
 
-    /** A server of an older version may lack it. The name is without {@code system:}. */
+    /**
+     * Returns whether a system collection exists, which it may not on a server of an older version. The name omits
+     * {@code system:}.
+     */
     default boolean hasSystemCollection(String name) {
         return !rows("SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
                 .isEmpty();
     }
 
-    /** A watch that runs. */
+    /** A running watch. */
     interface Watch extends AutoCloseable {
-        /** The listener is called no more after this, but a call may still be running. */
+        /** Stops the watch. No new call of the listener begins afterwards, but a call may still be running. */
         @Override
         void close();
     }
 
-    /** Hears of results, on threads of the client, one call at a time. */
+    /** Receives the results, on threads of the client, one call at a time. */
     interface WatchListener {
 
-        /** A new result. It is closed when this returns. */
+        /** Receives a new result, which is closed when this method returns. */
         void changed(Answer answer);
 
-        /** The query could not be run this time. */
+        /** Reports that the query has failed this time. */
         void failed(RuntimeException failure);
     }
 
-    /** Where the database is, as a person would say it: a folder or a URL. */
+    /** Returns the database's location for messages: a folder or a URL. */
     String place();
 
-    /**
-     * The shortest time between two results of a watch that looks again and again, in milliseconds; 0 when it is told.
-     */
+    /** Returns the interval at which a watch polls, in milliseconds, or 0 if the watch is notified of changes. */
     long watchIntervalMs();
 
     @Override

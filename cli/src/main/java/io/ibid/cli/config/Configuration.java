@@ -31,15 +31,15 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Completes a command line from the environment and the configuration file. Before picocli parses the arguments, it
- * adds a flag for each setting that no flag overrides, so a command sees nothing but its options. It remembers where
- * each setting came from, for errors.
+ * Completes a command line from the environment and the configuration file. Before picocli parses the arguments, this
+ * class adds a flag for each setting that no flag overrides, so a command sees only its options. It remembers where
+ * each setting came from, for error messages.
  */
 public final class Configuration implements IParameterPreprocessor {
     private static final String CONFIG = "config";
     private static final String COMMAND_LINE = "the command line";
 
-    /** A shorter secret cannot be told from the ordinary words of a message. */
+    /** The minimum length of a secret that is redacted. A shorter one could match the ordinary words of a message. */
     private static final int REDACTED_MIN_CHARS = 6;
 
     private final Map<String, String> environment;
@@ -66,9 +66,9 @@ public final class Configuration implements IParameterPreprocessor {
     }
 
     /**
-     * The present value of a secret option. One that comes from a file is read again at each use.
+     * Returns a supplier of a secret option's current value. A value that comes from a file is read again at each use.
      *
-     * @param value what the option had at the start
+     * @param value the option's value at the start
      * @param parser throws {@link CommandFailure} for an invalid value
      */
     public static <T> Supplier<T> renewed(CommandSpec command, String flag, String value, Function<String, T> parser) {
@@ -103,8 +103,8 @@ public final class Configuration implements IParameterPreprocessor {
     }
 
     /**
-     * The setting that a message names: by flag and value if possible, otherwise by its flag, or by an address or a
-     * path.
+     * Finds the setting that a message names: by flag and value if possible, otherwise by its flag, or by an address or
+     * a path.
      */
     private static Optional<Setting> culprit(List<Setting> settings, String message) {
         List<Setting> named = settings.stream()
@@ -159,7 +159,7 @@ public final class Configuration implements IParameterPreprocessor {
                                 .toList()));
     }
 
-    /** The options among the arguments. Whatever else is there is left for picocli to refuse. */
+    /** Returns the known options among the arguments. Anything else is left for picocli to reject. */
     private static List<Setting> flags(List<String> arguments, CommandSpec command) {
         List<Setting> flags = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
@@ -179,8 +179,8 @@ public final class Configuration implements IParameterPreprocessor {
     }
 
     /**
-     * The settings in a key's variable: one value, or a JSON array for a repeatable option. An empty variable counts as
-     * unset.
+     * Returns the settings in a key's variable: one value, or a JSON array for a repeatable option. An empty variable
+     * counts as unset.
      */
     private Stream<Setting> variable(Key key) {
         String text = environment.getOrDefault(key.variable(), "");
@@ -224,7 +224,7 @@ public final class Configuration implements IParameterPreprocessor {
         }
     }
 
-    /** A list is replaced as a whole, and a mapping entry by entry. */
+    /** Returns whether one setting overrides another. A list is replaced as a whole, and a mapping entry by entry. */
     private static boolean overrides(Setting stronger, Setting weaker) {
         Key key = Objects.requireNonNullElse(weaker.key().secretInFile(), weaker.key());
         return stronger.key().equals(key)
@@ -249,7 +249,10 @@ public final class Configuration implements IParameterPreprocessor {
         return lines;
     }
 
-    /** Other programs set variables with our prefix too, so an unknown one is no error. */
+    /**
+     * Warns of variables that look like typos. An unknown variable is not an error, because other programs use our
+     * prefix too.
+     */
     private void warnOfMisspelledVariables(CommandSpec command) {
         Set<String> known =
                 Key.allOf(command).values().stream().map(Key::variable).collect(Collectors.toCollection(TreeSet::new));

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParameterException;
 record Key(OptionSpec option) {
     static final String VARIABLE_PREFIX = "IBID_";
 
-    /** The keys of a command by name, in the order of its options. */
+    /** Returns the keys of a command by name, in the order of its options. */
     static Map<String, Key> allOf(CommandSpec command) {
         Map<String, Key> keys = new LinkedHashMap<>();
         command.options().stream()
@@ -48,13 +48,13 @@ record Key(OptionSpec option) {
         return option.userObject() instanceof AnnotatedElement field ? field.getAnnotation(Secret.class) : null;
     }
 
-    /** The secret whose value is in the file that this key names; null for every other key. */
+    /** Returns the secret whose value is in the file that this key names, or null for any other key. */
     @Nullable
     Key secretInFile() {
         return option.userObject() instanceof Key secret ? secret : null;
     }
 
-    /** The option {@code --NAME-file} of this secret. */
+    /** Returns the option {@code --NAME-file} of this secret. */
     OptionSpec fileOption() {
         return OptionSpec.builder(flag() + "-file")
                 .type(Path.class)
@@ -74,17 +74,17 @@ record Key(OptionSpec option) {
         return option.isMultiValue();
     }
 
-    /** Whether the values have the form {@code NAME=VALUE}, which a file may write as a mapping. */
+    /** Returns whether the values have the form {@code NAME=VALUE}, which a file may write as a mapping. */
     boolean isMapping() {
         return isRepeatable() && option.paramLabel().contains("=");
     }
 
-    /** Whether the option has a parser of its own, which receives nested lists and mappings as JSON. */
+    /** Returns whether the option has a parser of its own, which receives nested lists and mappings as JSON. */
     boolean acceptsJson() {
         return option.converters().length > 0;
     }
 
-    /** Why the command would refuse this value; null if it has the right type. */
+    /** Returns why the command would reject this value, or null if it has the right type. */
     @Nullable
     String problemWith(String value) {
         OptionSpec probe = OptionSpec.builder(flag())

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A secret whose file another program replaces while this one runs. Each use reads the file again. While the file is
- * missing or invalid, as in the middle of a write, the last valid value serves. Thread-safe.
+ * missing or invalid, as in the middle of a write, the last valid value is used. Thread-safe.
  *
  * @param <T> the parsed value
  */

@@ -8,7 +8,7 @@ import io.ibid.transfer.message.CommandFailure;
  * @param origin where the value was written, for errors: a flag, a variable, or a file and a line
  */
 record Setting(Key key, String value, String origin) {
-    /** The name in a value of the form {@code NAME=VALUE}. */
+    /** Returns the name in a value of the form {@code NAME=VALUE}. */
     String entryName() {
         return value.split("=", 2)[0];
     }

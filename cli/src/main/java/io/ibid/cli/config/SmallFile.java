@@ -16,15 +16,15 @@ import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 /** Reads a text file of bounded size: UTF-8, or the encoding that its byte order mark names. */
 public final class SmallFile {
     /**
-     * One base64 value as {@code openssl} and {@code base64} wrap it: full lines of 64 or 76 characters, then a shorter
-     * one.
+     * Matches one base64 value as {@code openssl} and {@code base64} wrap it: full lines of 64 or 76 characters, then a
+     * shorter one.
      */
     private static final Pattern WRAPPED_BASE64 = Pattern.compile(
             "(?m)^(?:(?:[A-Za-z0-9+/]{64}\\R){1,64}+[A-Za-z0-9+/=]{4,63}|(?:[A-Za-z0-9+/]{76}\\R){1,64}+[A-Za-z0-9+/=]{4,75})$");
 
     private SmallFile() {}
 
-    /** The values in a file of secrets: one on each line that is not blank. */
+    /** Returns the values in a file of secrets, one for each line that is not blank. */
     public static List<String> secrets(Path file) throws IOException {
         return WRAPPED_BASE64
                 .matcher(read(file))

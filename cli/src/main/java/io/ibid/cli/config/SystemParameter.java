@@ -16,14 +16,14 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --parameter NAME=VALUE}: a system parameter with a value that it accepts. */
 public record SystemParameter(String name, Value value) {
-    /** The parameters by name; of two with the same name the later one counts. */
+    /** Returns the parameters by name. Of two with the same name, the later one wins. */
     public static Value.Struct toStruct(List<SystemParameter> parameters) {
         Map<String, Value> values = new TreeMap<>();
         parameters.forEach(parameter -> values.put(parameter.name(), parameter.value()));
         return Value.Struct.of(values);
     }
 
-    /** Whether this setting of a file is a system parameter whose {@code DITTO_} variable is set. */
+    /** Returns whether this setting of a file is a system parameter whose {@code DITTO_} variable is set. */
     static boolean isOverridden(Setting setting, Map<String, String> environment) {
         return setting.key().option().auxiliaryTypes()[0] == SystemParameter.class
                 && Catalogue.all().stream()

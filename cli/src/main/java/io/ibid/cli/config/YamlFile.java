@@ -53,7 +53,11 @@ final class YamlFile {
         this.environment = environment;
     }
 
-    /** @throws CommandFailure naming the file and the line */
+    /**
+     * Reads and validates the file.
+     *
+     * @throws CommandFailure naming the file and the line
+     */
     List<Setting> read() {
         try {
             List<Setting> settings = new ArrayList<>();
@@ -167,7 +171,7 @@ final class YamlFile {
         return List.of(setting(key, text(key, node), entry.getKeyNode()));
     }
 
-    /** A list in a mapping repeats the name for each of its values. */
+    /** Returns the settings for one entry of a mapping. A list there repeats the name for each of its values. */
     private Stream<Setting> entrySettings(Key key, String name, NodeTuple entry) {
         Node node = entry.getValueNode();
         List<Node> values = node instanceof SequenceNode list && !key.acceptsJson() ? list.getValue() : List.of(node);
@@ -194,7 +198,7 @@ final class YamlFile {
         }
     }
 
-    /** The value as a flag would give it. */
+    /** Returns a node's value as it would be written after a flag. */
     private String text(Key key, Node node) {
         if (!(node instanceof ScalarNode scalar)) {
             if (key.isRepeatable() && key.acceptsJson()) {

@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid backup}: writes a backup beside its final name, verifies it, and only then renames it. */
+/** {@code ./ibid backup}: writes a backup under a temporary name, verifies it, and only then renames it. */
 @Command(
         name = "backup",
         description = {
@@ -94,7 +94,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /** For example {@code demo at commit 12, shop at commit 3}. */
+    /** Describes a backup's contents, as in {@code demo at commit 12, shop at commit 3}. */
     static String describe(Manifest manifest) {
         return manifest.databases().stream()
                 .map(database -> database.id() + " at commit " + database.commit())
@@ -114,7 +114,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /** The file to create or replace, behind links. */
+    /** Returns the file to create or replace, after following links. */
     private Path target() throws IOException {
         if (!Files.exists(file)) {
             return file.toAbsolutePath();
@@ -129,7 +129,7 @@ public final class BackupCommand implements Callable<Integer> {
         return file.toRealPath();
     }
 
-    /** Returns what the backup holds. */
+    /** Writes and verifies the backup, and returns a description of its contents. */
     private String writeVerified(Path target) throws IOException {
         String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
@@ -169,7 +169,10 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /** The folders of a cluster's server do not say which database is the main one, so each lists the others. */
+    /**
+     * Makes each replica list the others, because the folders of a cluster's server do not record which database is the
+     * main one.
+     */
     private static void listReplicas(String dataFolder, List<BackupSource> sources) {
         List<BackupSource> replicas = sources.stream()
                 .filter(source -> ReplicaFolder.marker(

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid check}: whether what lies in a folder is whole. */
+/** {@code ./ibid check}: checks the integrity of a database's folder, and can salvage it. */
 @Command(
         name = "check",
         description = {
@@ -103,7 +103,7 @@ public final class CheckCommand implements Callable<Integer> {
         return findings;
     }
 
-    /** Returns what is still wrong afterwards. */
+    /** Salvages a damaged database, and returns the faults that remain. */
     private List<Finding> salvageIfDamaged(DatabaseOptions options) {
         try {
             if (check(options).isEmpty()) {
@@ -113,7 +113,7 @@ public final class CheckCommand implements Callable<Integer> {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
             }
-            // The salvage meets the same damage, and reports it.
+            // The salvage finds the same damage, and reports it.
         }
         Salvage.Outcome outcome = Salvage.run(options);
         for (String loss : outcome.losses()) {

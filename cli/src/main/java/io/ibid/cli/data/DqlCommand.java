@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid dql}: one statement. */
+/** {@code ./ibid dql}: runs one statement. */
 @Command(
         name = "dql",
         description = {

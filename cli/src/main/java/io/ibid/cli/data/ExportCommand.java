@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid export}: a collection or a whole database into a file. */
+/** {@code ./ibid export}: writes a collection or a whole database to a file. */
 @Command(
         name = "export",
         description = {

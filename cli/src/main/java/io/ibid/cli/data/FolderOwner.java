@@ -13,15 +13,15 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.stream.Stream;
 
 /**
- * A server runs as the owner of its folder, and cannot open the files that a command of another user, such as root, has
- * written there.
+ * Restores the owner of files that a command of another user, such as root, has written. A server runs as the owner of
+ * its folder, and could not open such files.
  */
 final class FolderOwner {
     private FolderOwner() {}
 
     /**
      * Gives Ibid's files in an existing database to the user who created its keys. The folder itself may belong to
-     * another one.
+     * another user.
      */
     static void restore(Path database, PrintWriter err) {
         Path keys = database.resolve("ditto_auth");

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid import}: the documents of a file into a collection, in batches. */
+/** {@code ./ibid import}: inserts the documents of a file into a collection, in batches. */
 @Command(
         name = "import",
         description = {

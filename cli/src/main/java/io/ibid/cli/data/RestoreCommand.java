@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid restore}: the databases of a backup, as folders that {@code serve} opens. */
+/** {@code ./ibid restore}: restores the databases of a backup, as folders that {@code serve} opens. */
 @Command(
         name = "restore",
         description = {
@@ -99,7 +99,10 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    /** A persistence directory is itself new, so the folder above it tells the owner. */
+    /**
+     * Returns the folder whose owner the restored files get. An app's persistence directory is itself new, so its
+     * parent is used.
+     */
     private Path ownerModel() {
         return DataFolder.isDatabase(data) ? data.resolve("..") : data;
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid shell}: work with a database interactively. */
+/** {@code ./ibid shell}: runs statements interactively, or from stdin. */
 @Command(
         name = "shell",
         description = {

@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until all members show the same documents. To read every document of every member takes longer than most
- * conflicts last, and would slow down what is waited for; so the contested ones are compared until they agree, and only
- * then a hash over all.
+ * Waits until all members show the same documents. Reading every document of every member takes longer than most
+ * conflicts last, and would slow sync down. So only the conflicting documents are compared until they agree, and then a
+ * hash of all documents.
  */
 final class Agreement {
     private static final long POLL_MS = 100;
@@ -26,7 +26,9 @@ final class Agreement {
         this.conflicts = conflicts;
     }
 
-    /** The hash of each member, all equal; fails, naming the difference, when they are not within the limit. */
+    /**
+     * Waits until all members agree, and returns the hash of each. After the limit it fails, and names the difference.
+     */
     static Map<String, String> await(Network network, List<Conflict> conflicts, long limitMs) {
         Agreement agreement = new Agreement(network.members(), conflicts);
         long startedNs = System.nanoTime();
@@ -48,7 +50,7 @@ final class Agreement {
         }
     }
 
-    /** The first contested document that two members show differently, in words; null when there is none. */
+    /** Describes the first conflicting document that two members show differently, or returns null. */
     private @Nullable String difference() {
         Member first = members.getFirst();
         for (Conflict conflict : conflicts) {

@@ -12,11 +12,11 @@ import io.ibid.testbed.radio.SimulatedAdapter;
 import io.ibid.testbed.radio.SimulatedAir;
 import java.util.List;
 
-/** A flight attendant's tablet: a peer whose only transport is a simulated radio. Any thread. */
+/** A flight attendant's tablet: a peer whose only transport is a simulated radio. Thread-safe. */
 final class Attendant {
     private static final int SHOWN_ORDERS = 100;
 
-    /** In metres from the nose, and from the middle of the cabin. */
+    /** A position in metres from the nose, and from the middle of the cabin. */
     record Position(double x, double y) {}
 
     private final String name;
@@ -81,12 +81,12 @@ final class Attendant {
         write("INSERT INTO orders DOCUMENTS (:value)", order);
     }
 
-    /** Returns false if this tablet lacks the order. */
+    /** Marks an order as served. Returns false if this tablet lacks the order. */
     boolean tryServe(Value id) {
         return write("UPDATE orders SET served = true WHERE _id = :value", id);
     }
 
-    /** The newest orders on this tablet, the newest first. */
+    /** Returns the newest orders on this tablet, newest first. */
     List<Value.Struct> orders() {
         String query = "SELECT * FROM orders ORDER BY takenAt DESC, _id LIMIT " + SHOWN_ORDERS;
         try (Execution result = database.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
@@ -94,7 +94,7 @@ final class Attendant {
         }
     }
 
-    /** Returns whether the statement has changed a document. */
+    /** Runs a mutation, and returns whether it has changed a document. */
     private boolean write(String statement, Value value) {
         Value.Struct arguments = Value.Struct.builder().put("value", value).build();
         try (Execution result = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {

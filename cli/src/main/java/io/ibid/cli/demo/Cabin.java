@@ -15,14 +15,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Four {@link Attendant}s in a row, of whom each reaches only the next. The first tablet serves the console. Any
- * thread.
+ * Four {@link Attendant}s in a row, each in radio range of only its neighbours. The first tablet serves the console.
+ * Thread-safe.
  */
 final class Cabin implements AutoCloseable {
     static final int LENGTH_METRES = 60;
     static final int WIDTH_METRES = 6;
 
-    /** Out of range of the stations of all attendants but the last. */
+    /** A position that is out of range of all stations except the last attendant's. */
     static final Position REAR_GALLEY = new Position(55, 0);
 
     private static final List<String> NAMES = List.of("Purser", "Business", "Premium", "Economy");
@@ -34,14 +34,14 @@ final class Cabin implements AutoCloseable {
     private @Nullable Server console;
     private boolean isClosed;
 
-    /** Takes over the directory and deletes it at the end. */
+    /** Takes ownership of the directory, and deletes it when it is closed. */
     Cabin(Path directory, SimulatedAir.Physics physics) {
         this.directory = directory;
         this.physics = physics;
         this.air = new SimulatedAir(physics);
     }
 
-    /** Returns the console's URL. */
+    /** Starts the tablets and the console, and returns the console's URL. */
     synchronized String start(ServerOptions http) {
         if (isClosed) {
             throw CommandFailure.failure("the demo was stopped");
@@ -63,12 +63,12 @@ final class Cabin implements AutoCloseable {
         return physics;
     }
 
-    /** From the nose to the tail, by their stations. */
+    /** Returns the attendants, ordered by their stations from the nose to the tail. */
     List<Attendant> attendants() {
         return attendants;
     }
 
-    /** Idempotent. */
+    /** Stops the tablets and deletes their folders. Idempotent. */
     @Override
     public synchronized void close() {
         if (isClosed) {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A link between two peers that can be cut: whoever dials it reaches the far end, and every byte is counted. Any
- * thread.
+ * A TCP proxy between two peers that can be cut. A peer that dials it reaches the far end, and every byte is counted.
+ * Thread-safe.
  */
 public final class Cable implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cable.class);
@@ -33,17 +33,25 @@ public final class Cable implements AutoCloseable {
     private final Passage passage;
     private volatile boolean cut;
 
-    /** How bytes get from one end to the other. A cable that is slow or loses things has its own. */
+    /** Forwards bytes from one end to the other. A slow or lossy cable has its own implementation. */
     public interface Passage {
         void forward(byte[] buffer, int length, OutputStream out) throws IOException;
     }
 
-    /** @param farEnd {@code host:port} of the peer that listens */
+    /**
+     * Creates a cable that forwards bytes unchanged.
+     *
+     * @param farEnd {@code host:port} of the peer that listens
+     */
     public Cable(String name, String farEnd) {
         this(name, farEnd, (buffer, length, out) -> out.write(buffer, 0, length));
     }
 
-    /** @param passage is called by a thread for each link and direction */
+    /**
+     * Creates a cable with its own way of forwarding.
+     *
+     * @param passage is called by one thread for each link and direction
+     */
     public Cable(String name, String farEnd, Passage passage) {
         this.name = name;
         this.passage = passage;
@@ -65,27 +73,27 @@ public final class Cable implements AutoCloseable {
         return name;
     }
 
-    /** Who dials from now on reaches another far end, {@code host:port}; links that exist stay as they are. */
+    /** Leads new connections to another far end, {@code host:port}. Existing links are not affected. */
     public void leadTo(String address) {
         farEnd = socketAddress(address);
     }
 
-    /** The address to dial instead of the far end. */
+    /** Returns the address to dial instead of the far end. */
     public String address() {
         return "127.0.0.1:" + nearEnd.getLocalPort();
     }
 
-    /** Bytes of both directions since the start. */
+    /** Returns the bytes of both directions since the start. */
     public long bytes() {
         return sentBytes() + receivedBytes();
     }
 
-    /** Bytes from the dialer to the far end since the start. */
+    /** Returns the bytes from the dialer to the far end since the start. */
     long sentBytes() {
         return sentBytes.get();
     }
 
-    /** Bytes from the far end to the dialer since the start. */
+    /** Returns the bytes from the far end to the dialer since the start. */
     long receivedBytes() {
         return receivedBytes.get();
     }
@@ -95,13 +103,14 @@ public final class Cable implements AutoCloseable {
     }
 
     /**
-     * Whether a connection runs through the cable now. After {@link #reconnect}, that takes until the dialer retries.
+     * Returns whether a connection runs through the cable now. After {@link #reconnect}, that is true only once the
+     * dialer has retried.
      */
     boolean isConnected() {
         return !cut && !sockets.isEmpty();
     }
 
-    /** How many links were made since the start, those that broke included. */
+    /** Returns how many links were made since the start, including those that broke. */
     public int links() {
         return links.get();
     }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Kills the leader of a cluster under load, and checks that every acknowledged write is there exactly once. */
+/** Kills the leader of a cluster under load, and checks that every acknowledged write was applied exactly once. */
 public final class ClusterDemo {
     private static final int BROKERS = 3;
     private static final int SERVERS = 3;
@@ -57,9 +57,9 @@ public final class ClusterDemo {
     }
 
     /**
-     * Runs the demo in a directory, which is deleted afterwards. After a failure it stays, with the logs.
+     * Runs the demo in a directory, which is deleted afterwards. After a failure the directory stays, with the logs.
      *
-     * @param stay called at the end with everything still up; null: the processes are ended
+     * @param stay called at the end while all processes still run; null to end them immediately
      */
     public static void run(Path directory, PrintWriter out, @Nullable Runnable stay) throws InterruptedException {
         try {

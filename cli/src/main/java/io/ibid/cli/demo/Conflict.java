@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One document that several members edit while they cannot reach each other.
  *
- * @param title what kind of conflict it is
- * @param id the document
- * @param edits who does what
- * @param shown the fields to print of the outcome
- * @param rule what must become of it, in words
- * @param holds the same as a test; the document is null when nobody has it any more
+ * @param title the kind of conflict
+ * @param id the document's id
+ * @param edits the statements, each with the member that runs it
+ * @param shown the fields of the outcome to print
+ * @param rule the expected outcome, in words
+ * @param holds tests the expected outcome. Its argument is null if the document was deleted
  */
 record Conflict(
         String title,
@@ -24,10 +24,10 @@ record Conflict(
         String rule,
         Predicate<Value.@Nullable Struct> holds) {
 
-    /** One statement of one member; {@code :id} is the document. */
+    /** One statement of one member. Its parameter {@code :id} is the document's id. */
     record Edit(String member, String statement) {}
 
-    /** Documents that the data set is known to have. */
+    /** Returns the conflicts, which concern documents that the data set is known to have. */
     static List<Conflict> all() {
         return List.of(
                 new Conflict(
@@ -84,12 +84,12 @@ record Conflict(
         return Value.Struct.builder().put("id", Value.of(id)).build();
     }
 
-    /** What a member shows of the document. */
+    /** Returns the document as a member shows it, or null. */
     Value.@Nullable Struct find(Member member) {
         return member.row("SELECT * FROM features WHERE _id = :id", arguments());
     }
 
-    /** The outcome in one line. */
+    /** Describes the outcome in one line. */
     String describe(Value.@Nullable Struct found) {
         if (found == null) {
             return "no document";

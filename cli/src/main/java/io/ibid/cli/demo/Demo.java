@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The story that the demo tells, step by step. Every step fails with a sentence when what it shows is not so. */
+/** The steps of the demo. A step fails with a message if its result is not the expected one. */
 public final class Demo {
     private static final int BATCH = 500;
     private static final int LATENCY_EDITS = 200;
@@ -33,15 +33,15 @@ public final class Demo {
     }
 
     /**
-     * Runs the story in a directory, which is gone afterwards.
+     * Runs the demo in a directory, which is deleted afterwards.
      *
-     * @param stay called at the end with everything still up; null: the processes are ended
+     * @param stay called at the end while all processes still run; null to end them immediately
      */
     public static void run(Path directory, int peers, ServerOptions http, PrintWriter out, @Nullable Runnable stay) {
         out.println("Starting a server and " + peers + " small peers, each a process of its own …");
         out.flush();
         try (Network network = new Network(directory)) {
-            // Ctrl-C is how a demo that stays up ends.
+            // A demo that keeps running ends with Ctrl-C.
             Runtime.getRuntime().addShutdownHook(new Thread(network::close));
             network.start(peers, http);
             Demo demo = new Demo(network, out);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The real documents that the demo syncs: which browser has which feature of the web since when (origin and licence
- * beside the file).
+ * The real documents that the demo syncs: since when each browser supports each web feature. Their origin and licence
+ * are beside the file.
  */
 final class Documents {
     static final String COLLECTION = "features";

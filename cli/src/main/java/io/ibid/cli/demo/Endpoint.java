@@ -2,10 +2,10 @@ package io.ibid.cli.demo;
 
 /** The running server or peer behind a {@link Member}. */
 interface Endpoint extends AutoCloseable {
-    /** The URL of its HTTP port. */
+    /** Returns the URL of the HTTP port. */
     String url();
 
-    /** Where it listens for peers. */
+    /** Returns the address at which the endpoint listens for peers. */
     String peerAddress();
 
     boolean isAlive();

@@ -10,14 +10,14 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** The server or a peer of the demo, driven over HTTP. Any thread. */
+/** The server or a peer of the demo, driven over HTTP. Thread-safe. */
 final class Member implements AutoCloseable {
     private final String name;
     private final Endpoint endpoint;
     private final HttpStatementClient client;
     private final Value peerKey;
 
-    /** Takes over the endpoint, and closes it if it does not respond. */
+    /** Takes ownership of the endpoint, and closes it if it does not respond. */
     Member(String name, Endpoint endpoint, String apiKey) {
         this.name = name;
         this.endpoint = endpoint;
@@ -31,7 +31,7 @@ final class Member implements AutoCloseable {
         }
     }
 
-    /** The key under which the mesh lists this member. */
+    /** Returns the key under which the mesh lists this member. */
     Value peerKey() {
         return peerKey;
     }
@@ -44,7 +44,7 @@ final class Member implements AutoCloseable {
         return endpoint.url();
     }
 
-    /** Where it listens for peers. */
+    /** Returns the address at which this member listens for peers. */
     String peerAddress() {
         return endpoint.peerAddress();
     }
@@ -61,7 +61,7 @@ final class Member implements AutoCloseable {
         client.execute(statement, arguments).close();
     }
 
-    /** The only row of a query, or null. */
+    /** Returns the only row of a query, or null. */
     Value.@Nullable Struct row(String query, Value.Struct arguments) {
         try (Answer answer = client.execute(query, arguments)) {
             return answer.next();
@@ -73,7 +73,7 @@ final class Member implements AutoCloseable {
         return row != null && row.get("n") instanceof Value.Int n ? n.value() : 0;
     }
 
-    /** A hash over every document, in the order of their ids. */
+    /** Returns a hash of all documents, in the order of their ids. */
     String fingerprint() {
         try (Answer answer = client.execute("SELECT * FROM " + Documents.COLLECTION, Value.Struct.EMPTY)) {
             MessageDigest digest = Sha256.digest();

@@ -12,14 +12,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * The members of the demo and their cables. The server is the middle of a star; Ben hangs behind Anna and reaches
- * everybody else only through her:
+ * The members of the demo and their cables. The server is the centre of a star. Ben is connected only to Anna, and
+ * reaches all other members through her:
  *
  * <pre>
- *   ben ── anna ── server ── carla
+ * ben ── anna ── server ── carla
  * </pre>
  *
- * Further peers hang at the server and behind the one before, in turn.
+ * Further peers connect alternately to the server and to the previous peer.
  */
 final class Network implements AutoCloseable {
     private static final List<String> NAMES =
@@ -38,7 +38,7 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Takes over the directory and deletes it at the end. */
+    /** Takes ownership of the directory, and deletes it when it is closed. */
     Network(Path directory) {
         this.directory = directory;
         this.apiKey = DemoServer.newApiKey();
@@ -87,7 +87,7 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** A member that started after another thread has closed the network would outlive it. */
+    /** Fails if another thread has closed the network, because a member that started later would outlive it. */
     private void requireOpen() {
         if (isClosed) {
             throw CommandFailure.failure("the demo was stopped");
@@ -108,7 +108,7 @@ final class Network implements AutoCloseable {
         return apiKey;
     }
 
-    /** The server first. */
+    /** Returns the members, the server first. */
     List<Member> members() {
         return members;
     }
@@ -136,7 +136,7 @@ final class Network implements AutoCloseable {
         cables().forEach(Cable::reconnect);
     }
 
-    /** Fails, naming it, when a member's process has ended. */
+    /** Fails if a member's process has ended, and names that member. */
     void requireAlive() {
         for (Member member : members) {
             if (!member.isAlive()) {
@@ -145,7 +145,7 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Ends all processes and deletes what they have left. Idempotent, from any thread. */
+    /** Ends all processes and deletes their files. Idempotent, and any thread may call it. */
     @Override
     public synchronized void close() {
         if (isClosed) {

@@ -15,7 +15,10 @@ final class Note {
                 Value.Struct.builder().put("text", Value.of(text)).build());
     }
 
-    /** The member's {@code text} and its concurrent {@code siblings}; null if the member does not have the note. */
+    /**
+     * Returns the member's {@code text} and its concurrent {@code siblings}, or null if the member does not have the
+     * note.
+     */
     static Value read(Member member) {
         Value.Struct note = member.row(
                 "SELECT lunch AS text, siblings(lunch) AS siblings FROM notes WHERE _id = 'today'", Value.Struct.EMPTY);

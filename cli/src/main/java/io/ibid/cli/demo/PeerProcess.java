@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
 record PeerProcess(Process process, String url, String peerAddress) implements Endpoint {
     private static final Pattern READY = Pattern.compile("ready http=(\\S+) peer=(\\S+) database=\\S+");
 
-    /** How this JVM was told to find its classes, and what to be silent about. */
+    /**
+     * The prefixes of the JVM options that a child inherits: those for finding and sharing classes, and for the JVM's
+     * own log.
+     */
     private static final List<String> INHERITED = List.of(
             "--",
             "-Xlog",
@@ -30,10 +33,10 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
             "-XX:+UseCompactObjectHeaders");
 
     /**
-     * Starts a process and waits until it serves.
+     * Starts a process, and waits until it is ready.
      *
-     * @param arguments of {@code ibid}, from the command's name on
-     * @param log where its stderr goes
+     * @param arguments the arguments of {@code ibid}, beginning with the command's name
+     * @param log the file for its stderr
      */
     static PeerProcess start(String name, Path log, List<String> arguments) {
         try {
@@ -55,7 +58,7 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
         }
     }
 
-    /** The line that says that it serves. Its JVM may have something to say before. */
+    /** Reads up to the child's ready line. Its JVM may print other lines first. */
     private static Matcher ready(BufferedReader out, String name, Path log) throws IOException {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             Matcher ready = READY.matcher(line);
@@ -79,7 +82,7 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
                 command.add(flag);
             }
         }
-        // They share the processors and work for seconds: second compilers would take more than they give.
+        // The peers share the processors and run only for seconds, so the C2 compiler would cost more than it gains.
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
         command.add("io.ibid.cli.Main");
@@ -97,7 +100,7 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
         end(process);
     }
 
-    /** Ends it as a user would, and makes sure that it is gone. */
+    /** Asks the process to terminate, and kills it if it does not. */
     private static void end(Process process) {
         process.destroy();
         try {

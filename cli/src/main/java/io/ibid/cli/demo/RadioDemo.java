@@ -27,7 +27,11 @@ final class RadioDemo {
         this.out = out;
     }
 
-    /** @param stay called at the end with everything still up; null to end at once */
+    /**
+     * Runs the demo in a directory, which is deleted afterwards.
+     *
+     * @param stay called at the end while all tablets still run; null to end immediately
+     */
     static void run(Path directory, ServerOptions http, PrintWriter out, @Nullable Runnable stay)
             throws InterruptedException {
         SimulatedAir.Physics physics = SimulatedAir.Physics.BLUETOOTH_LE;
@@ -85,7 +89,7 @@ final class RadioDemo {
                         && group.stream().map(Attendant::orders).distinct().count() == 1);
     }
 
-    /** Returns the milliseconds that it has waited. */
+    /** Waits until a condition holds, and returns the milliseconds that this took. */
     private static long await(String failure, BooleanSupplier condition) throws InterruptedException {
         long startedNs = System.nanoTime();
         while (true) {

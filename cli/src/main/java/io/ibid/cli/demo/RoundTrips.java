@@ -5,13 +5,15 @@ import io.ibid.transfer.message.CommandFailure;
 import java.util.Arrays;
 
 /**
- * Measures how long an edit takes from one end of the network to the other, asking the far end over HTTP until it shows
- * it.
+ * Measures how long an edit takes from one end of the network to the other, by polling the far end over HTTP until it
+ * shows the edit.
  */
 final class RoundTrips {
     private static final String ID = "css.properties.width";
     private static final long LIMIT_MS = 30_000;
-    /** On a busy machine there are fewer edits, not a longer demo. */
+    /**
+     * The time after which no further edit begins. So a busy machine makes fewer edits, and the demo takes no longer.
+     */
     private static final long ENOUGH_MS = 8_000;
 
     private final long[] sortedNs;
@@ -20,7 +22,7 @@ final class RoundTrips {
         this.sortedNs = sortedNs;
     }
 
-    /** @param editsMax so many, if they are done within a few seconds */
+    /** Measures up to {@code editsMax} edits, as many as finish within a few seconds. */
     static RoundTrips measure(Member from, Member to, int editsMax) {
         long[] ns = new long[editsMax];
         int edits = 0;
@@ -45,7 +47,7 @@ final class RoundTrips {
         return new RoundTrips(taken);
     }
 
-    /** Milliseconds that so many percent of the edits took at the most. */
+    /** Returns a percentile of the latency, in milliseconds. */
     double percentileMs(int percent) {
         int index = Math.min(sortedNs.length - 1, sortedNs.length * percent / 100);
         return sortedNs[index] / 1e6;

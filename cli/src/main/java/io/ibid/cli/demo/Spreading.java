@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Watches how documents reach everyone: a bar for each member, redrawn in place on a terminal. */
+/** Shows how documents reach all members: one progress bar for each, redrawn in place on a terminal. */
 final class Spreading {
     private static final int BAR_WIDTH = 28;
     private static final long POLL_MS = 50;
@@ -20,7 +20,7 @@ final class Spreading {
     private final long startedNs = System.nanoTime();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final Map<String, Long> completeMs = new LinkedHashMap<>();
-    /** Whether the bars are drawn again and again, in their place. */
+    /** Whether the bars are redrawn in place. */
     private final boolean redraws = Console.columns() != Integer.MAX_VALUE;
 
     private long lastNewsMs;
@@ -33,10 +33,10 @@ final class Spreading {
     }
 
     /**
-     * Returns once every member has all documents.
+     * Waits until every member has all documents.
      *
-     * @param stillMs fails when nobody has got any more for so long
-     * @return milliseconds from the start of this watch until each had them
+     * @param stillMs the time without any progress after which this fails
+     * @return for each member, the milliseconds from the start of this watch until it had all documents
      */
     Map<String, Long> await(long stillMs) {
         while (completeMs.size() < network.members().size()) {

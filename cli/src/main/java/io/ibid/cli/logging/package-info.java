@@ -1,4 +1,4 @@
-/** What the commands write to stderr as their log: its level, and its lines as text or as JSON. */
+/** The log that the commands write to stderr: its level, and its lines as text or as JSON. */
 @NullMarked
 package io.ibid.cli.logging;
 

@@ -30,7 +30,7 @@ public record Findings(List<Value.Struct> rows) {
         return new Value.Array(List.copyOf(rows));
     }
 
-    /** For each cause a paragraph with its code, its messages and their remedies. */
+    /** Returns a paragraph for each cause, with its code, its messages and their remedies. */
     public List<String> lines(int columns) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {

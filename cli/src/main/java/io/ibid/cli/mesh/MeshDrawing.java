@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Draws the response of {@code GET /api/v5/mesh} as a tree of the shortest paths from the peer that was asked. The
- * links that the tree leaves out are named in the last column.
+ * links that are not in the tree are named in the last column.
  *
  * <pre>
  * till-1 (this peer)
@@ -38,7 +38,7 @@ public final class MeshDrawing {
 
     private static final int NARROW_COLUMNS = 4;
 
-    /** The summary, the header and the rule. */
+    /** The lines above the tree: the summary, the header and the rule. */
     private static final int HEADER_LINES = 3;
 
     private static final class Node {
@@ -121,7 +121,7 @@ public final class MeshDrawing {
         }
     }
 
-    /** A summary and the tree. If the tree has too many lines, the last one counts the peers that are left out. */
+    /** Returns a summary and the tree. If the tree has too many lines, the last line counts the omitted peers. */
     public List<String> lines(int columns, int linesMax) {
         int shown = rows.size() + HEADER_LINES <= linesMax
                 ? rows.size()
@@ -169,7 +169,7 @@ public final class MeshDrawing {
         return hops == 0 ? "" : hops == 1 ? "direct" : hops + " hops";
     }
 
-    /** Only the links of the peer that was asked have a lag. */
+    /** Describes a link's lag. Only the links of the peer that was asked have one. */
     private static String lag(Value.Struct link) {
         if (link.get("lag") instanceof Value.Struct lag && lag.get("documents") instanceof Value.Int(long documents)) {
             return documents == 0 ? "in sync" : Count.of(documents, "document");

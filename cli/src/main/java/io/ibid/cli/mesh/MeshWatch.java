@@ -16,16 +16,18 @@ import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 
 /**
- * {@code status --watch}: asks for the mesh and its findings every second. It continues asking while the peer does not
+ * {@code status --watch}: polls the mesh and its findings every second. It keeps polling while the peer does not
  * respond.
  */
 public final class MeshWatch {
     private static final long INTERVAL_MS = 1_000;
     private static final long KEY_WAIT_MS = 100;
 
-    /** What one round has learned. */
+    /** The result of one poll. */
     public record State(Value.Struct mesh, Findings findings) {
-        /** The findings get at most half of the lines, unless the mesh needs fewer. */
+        /**
+         * Lays out the mesh and the findings. The findings get at most half of the lines, unless the mesh needs fewer.
+         */
         List<String> lines(int columns, int linesMax) {
             List<String> problems = findings.lines(columns);
             int reserved = problems.isEmpty() ? 0 : Math.min(problems.size() + 1, linesMax / 2);
@@ -48,15 +50,15 @@ public final class MeshWatch {
     private final Supplier<State> source;
     private final State first;
 
-    /** Asks once, so that a wrong URL or key ends the command before the screen changes. */
+    /** Polls once, so that a wrong URL or key ends the command before the screen changes. */
     public MeshWatch(Supplier<State> source) {
         this.source = source;
         this.first = source.get();
     }
 
     /**
-     * Uses the whole screen if there is one, until the user stops it. Otherwise prints the state whenever it changes,
-     * and never returns.
+     * Uses the whole screen of a terminal, until the user stops the watch. Without a terminal it prints the state
+     * whenever it changes, and never returns.
      */
     public void run(String title, boolean isJson, PrintWriter out, PrintWriter err) {
         if (!isJson && Console.isInteractive() && drawsOnTerminal(title)) {
@@ -84,8 +86,8 @@ public final class MeshWatch {
     }
 
     /**
-     * Returns false at once if the terminal cannot move its cursor. Polls on another thread, so that a slow peer does
-     * not delay the keys.
+     * Draws on the whole screen until the user stops. Returns false immediately if the terminal cannot move its cursor.
+     * Polling runs on another thread, so that a slow peer does not delay the keys.
      */
     private boolean drawsOnTerminal(String title) {
         try (Terminal terminal = FullScreen.systemTerminal()) {
@@ -114,7 +116,7 @@ public final class MeshWatch {
         }
     }
 
-    /** Ends when the thread is interrupted. */
+    /** Polls until the thread is interrupted. */
     private void poll(Consumer<State> show, Consumer<String> showError) {
         show.accept(first);
         try {

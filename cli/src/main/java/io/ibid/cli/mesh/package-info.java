@@ -1,6 +1,6 @@
 /**
- * Shows the mesh and its diagnosis in a terminal, for {@code status} and {@code doctor}. All that remote peers say is
- * untrusted text.
+ * Shows the mesh and its diagnosis in a terminal, for {@code status} and {@code doctor}. All strings from remote peers
+ * are untrusted.
  */
 @NullMarked
 package io.ibid.cli.mesh;

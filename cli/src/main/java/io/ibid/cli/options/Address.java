@@ -3,16 +3,16 @@ package io.ibid.cli.options;
 import io.ibid.transfer.message.CommandFailure;
 
 /**
- * {@code HOST:PORT} as options take it. An IPv6 host stands in brackets.
+ * The {@code HOST:PORT} of an option. An IPv6 host is written in brackets.
  *
  * @param port 0 to 65535
  */
 public record Address(String host, int port) {
 
     /**
-     * Reads the text of an option.
+     * Parses the value of an option.
      *
-     * @throws CommandFailure naming the option when it is no address
+     * @throws CommandFailure naming the option if the value is not an address
      */
     public static Address of(String option, String text) {
         int colon = text.lastIndexOf(':');

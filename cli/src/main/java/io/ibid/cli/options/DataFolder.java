@@ -11,11 +11,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * What {@code --data DIR} names: a data folder with {@code DIR/<database id>}, or the folder of one database, such as
- * an app's.
+ * Resolves {@code --data DIR}, which is a data folder with {@code DIR/<database id>}, or the folder of one database,
+ * such as an app's.
  */
 public final class DataFolder {
-    /** The database when none is named. */
+    /** The default database id. */
     public static final String DATABASE = "demo";
 
     /** The folder of one database, which may not exist yet. */
@@ -29,8 +29,8 @@ public final class DataFolder {
     }
 
     /**
-     * The value of {@code --database}; null if it is only the default, which yields to the id of a database's own
-     * folder.
+     * Returns the value of {@code --database}, or null if the option has only its default. The id in a database's own
+     * folder takes precedence over that default.
      */
     public static @Nullable String named(String databaseId, CommandSpec command) {
         ParseResult parsed = command.commandLine().getParseResult();
@@ -39,8 +39,10 @@ public final class DataFolder {
     }
 
     /**
+     * Finds the folder of a database.
+     *
      * @param databaseId null if the command names none
-     * @throws CommandFailure when the text is no path, or the id none
+     * @throws CommandFailure if the path or the id is malformed
      */
     public static Found find(String data, @Nullable String databaseId) {
         Path root = path(data);
@@ -54,8 +56,8 @@ public final class DataFolder {
     }
 
     /**
-     * As {@link #find}, and DIR may also be where an app keeps its default folder. A server must not take that over
-     * unasked.
+     * Works like {@link #find}, but also looks for an app's default folder in DIR. A server does not use this method,
+     * because it must not take over an app's folder unasked.
      */
     public static Found findAlsoOfApp(String data, @Nullable String databaseId) {
         Found found = find(data, databaseId);
@@ -64,8 +66,8 @@ public final class DataFolder {
     }
 
     /**
-     * The id in a database's marker. If that is damaged, the folder's name is the best guess, which the opening
-     * verifies.
+     * Returns the id in a database's marker. If the marker is damaged, the folder's name is the best guess, which is
+     * verified when the database opens.
      */
     public static String idOf(Path folder) {
         String marked = DatabaseDirectory.databaseIdOf(folder);
@@ -88,7 +90,7 @@ public final class DataFolder {
         }
     }
 
-    /** The id becomes a part of a path. */
+    /** Validates a database id, because it becomes a part of a path. */
     public static String checked(String databaseId) {
         try {
             return DatabaseConfigs.checkedId(databaseId);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which database a command works on: a folder of this machine, or a server or peer that answers HTTP. */
+/** Which database a command works on: a folder of this machine, or a server or peer with an HTTP port. */
 public final class DatabaseChoice {
     @Option(
             names = "--data",
@@ -36,7 +36,9 @@ public final class DatabaseChoice {
             description = "The database id. Default: demo with --data, the server's database with --url.")
     private @Nullable String database;
 
-    /** Opens what the options name, and creates a database in a folder that has none; the caller closes it. */
+    /**
+     * Opens the database that the options name, and creates it if the folder has none. The caller closes the client.
+     */
     public StatementClient open() {
         DataFolder.Found found = find();
         return found == null
@@ -44,7 +46,7 @@ public final class DatabaseChoice {
                 : new LocalStatementClient(OpenDatabase.open(encryption.forFolder(found.folder(), found.databaseId())));
     }
 
-    /** Checks the options now, and opens the database when it is first asked for. */
+    /** Checks the options now, and opens the database when it is first needed. */
     public Deferred openLater() {
         folder();
         return new Deferred();
@@ -70,7 +72,7 @@ public final class DatabaseChoice {
         }
     }
 
-    /** Opens what the options name; a folder without this database is an error. */
+    /** Opens the database that the options name. A folder without this database is an error. */
     public StatementClient openExisting() {
         Path folder = folder();
         if (folder != null && !Files.isDirectory(folder)) {
@@ -79,7 +81,7 @@ public final class DatabaseChoice {
         return open();
     }
 
-    /** Opens the server or peer at the URL; a folder that nobody serves is an error. */
+    /** Connects to the server or peer at the URL. Naming a folder instead is an error. */
     public StatementClient openServed() {
         if (data == null ? !server.hasUrl() : !server.hasUrlOption()) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
@@ -87,7 +89,7 @@ public final class DatabaseChoice {
         return open();
     }
 
-    /** How much the files of the folder hold, in bytes; negative when the options name a URL. */
+    /** Returns the size of the folder's files in bytes, or a negative number if the options name a URL. */
     public long diskBytes() {
         Path folder = folder();
         if (folder == null) {
@@ -100,7 +102,7 @@ public final class DatabaseChoice {
         }
     }
 
-    /** The folder of the database, null when the options name a URL. */
+    /** Returns the folder of the database, or null if the options name a URL. */
     private @Nullable Path folder() {
         DataFolder.Found found = find();
         return found == null ? null : found.folder();
@@ -129,8 +131,8 @@ public final class DatabaseChoice {
     }
 
     /**
-     * A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a
-     * folder.
+     * Returns a client for the routes of the server or peer at the URL, or null if the options name a folder. The
+     * caller closes it.
      */
     @Nullable
     public ApiClient api() {

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * content.
  */
 public final class EncryptionKeyFile {
-    /** More than any key takes, with blanks and in UTF-32. */
+    /** More than any key needs, even with blanks and in UTF-32. */
     private static final int READ_BYTES = 4 << 10;
 
     private EncryptionKeyFile() {}
 
-    /** The content of a new file. */
+    /** Generates the content of a new key file. */
     public static String generate() {
         return HexFormat.of().formatHex(EncryptionKey.randomBytes(EncryptionKey.BYTES)) + "\n";
     }

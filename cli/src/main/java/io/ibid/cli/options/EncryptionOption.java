@@ -21,7 +21,7 @@ public final class EncryptionOption {
         return file != null;
     }
 
-    /** Reads the file at the first call. */
+    /** Returns the key, or null without the option. The file is read at the first call. */
     public @Nullable EncryptionKey key() {
         if (key == null && file != null) {
             key = EncryptionKeyFile.read("--encryption-key", file);
@@ -29,7 +29,7 @@ public final class EncryptionOption {
         return key;
     }
 
-    /** How a command opens a folder. */
+    /** Returns the options with which a command opens a folder. */
     public DatabaseOptions forFolder(Path folder, String databaseId) {
         return DatabaseOptions.peer(folder, databaseId).encryptedWith(key());
     }

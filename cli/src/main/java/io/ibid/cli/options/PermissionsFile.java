@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /** Reads the JSON of permissions, or of a template for them, from the file that an option names. */
 public final class PermissionsFile {
-    /** Leaves space for indentation. */
+    /** The maximum size of the file, which leaves space for indentation. */
     private static final int BYTES_MAX =
             16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
 

@@ -29,7 +29,10 @@ public final class ServerChoice {
                             + " system's CAs; for IBID_URL, the environment variable IBID_URL_CA if it is set.")
     private @Nullable Path ca;
 
-    /** Whether {@code --url} is given. {@code --data} wins over the variable. */
+    /**
+     * Returns whether {@code --url} itself is given. Its variable does not count here, because {@code --data} wins over
+     * the variable.
+     */
     public boolean hasUrlOption() {
         return url != null;
     }
@@ -38,7 +41,7 @@ public final class ServerChoice {
         return url != null || variable("IBID_URL") != null;
     }
 
-    /** Refuses the options that mean nothing without a URL. */
+    /** Rejects the options that have no effect without a URL. */
     public void requireNoClientOptions() {
         if (apiKey != null || ca != null) {
             throw CommandFailure.usage((apiKey != null ? "--api-key" : "--ca") + " can only be used with --url");
@@ -46,9 +49,9 @@ public final class ServerChoice {
     }
 
     /**
-     * A client, which the caller closes.
+     * Returns a client, which the caller closes.
      *
-     * @param database null: the one that the URL addresses
+     * @param database null for the database that the URL addresses
      */
     public ApiClient connect(@Nullable String database) {
         String target = url == null ? variable("IBID_URL") : url;
@@ -58,7 +61,10 @@ public final class ServerChoice {
         return new ApiClient(target, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey, trustedCa());
     }
 
-    /** The variable is not {@code IBID_CA}, which is an option of {@code serve}. */
+    /**
+     * Returns the file of the trusted CA. Its variable is not {@code IBID_CA}, because that belongs to an option of
+     * {@code serve}.
+     */
     private @Nullable Path trustedCa() {
         String file = ca == null && url == null ? variable("IBID_URL_CA") : null;
         return file == null ? ca : Path.of(file);

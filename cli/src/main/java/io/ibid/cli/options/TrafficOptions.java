@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options of {@code serve} and {@code peer} that say which requests the HTTP port accepts: from where, how often,
- * and how large.
+ * The options of {@code serve} and {@code peer} that limit the requests to the HTTP port: their origin, their rate and
+ * their size.
  */
 public final class TrafficOptions {
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,11}) ?(?:([kmg])(?:i?b)?|b)?");
 
-    /** A body is held in one array, and parsed into a multiple of its size. */
+    /** The highest limit for a body, which is held in one array and needs a multiple of its size when parsed. */
     private static final long BODY_BYTES_MAX = 512L << 20;
 
     private static final long STREAMED_BYTES_MAX = 64L << 30;
@@ -75,7 +75,7 @@ public final class TrafficOptions {
             description = "The time for which a statement may run. Default: 30.")
     private @Nullable Integer timeoutSeconds;
 
-    /** Whether any of these options was given. */
+    /** Returns whether any of these options was given. */
     public boolean isGiven() {
         return !origins.isEmpty()
                 || !proxies.isEmpty()

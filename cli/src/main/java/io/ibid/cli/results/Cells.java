@@ -7,15 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Texts as they stand in a terminal. Widths are counted in terminal cells, where one character of an East Asian script
- * takes two and a combining mark none.
+ * Lays out strings for a terminal. Widths are counted in terminal cells: a character of an East Asian script takes two,
+ * and a combining mark none.
  */
 public final class Cells {
     private static final String ELLIPSIS = "…";
 
     private Cells() {}
 
-    /** A value on one line: a string as it is, everything else as JSON, MISSING as nothing. */
+    /**
+     * Formats a value on one line: a string without quotes, MISSING as an empty string, and everything else as JSON.
+     */
     static String text(Value value) {
         return switch (value) {
             case Value.Missing missing -> "";
@@ -28,7 +30,7 @@ public final class Cells {
         return CellWidth.of(text);
     }
 
-    /** The text, or as much of it as fits with an ellipsis behind. */
+    /** Returns the text, or as much of it as fits together with an ellipsis. */
     public static String fit(String text, int cells) {
         if (text.length() * 2L <= cells || width(text) <= cells) {
             return text;
@@ -36,15 +38,15 @@ public final class Cells {
         return cells < 1 ? "" : text.substring(0, end(text, 0, cells - 1)) + ELLIPSIS;
     }
 
-    /** The text with blanks up to a width: behind it, or in front of it. */
+    /** Pads the text with blanks to a width, aligning it to the left or to the right. */
     static String pad(String text, int cells, boolean toTheRight) {
         String blanks = " ".repeat(Math.max(0, cells - width(text)));
         return toTheRight ? blanks + text : text + blanks;
     }
 
     /**
-     * The text in lines of at most so many cells; when there are more than so many lines, the last one ends with an
-     * ellipsis.
+     * Wraps the text into lines of at most {@code cells} cells. If that needs more than {@code linesMax} lines, the
+     * last one ends with an ellipsis.
      */
     static List<String> wrap(String text, int cells, int linesMax) {
         List<String> lines = new ArrayList<>();
@@ -61,7 +63,7 @@ public final class Cells {
         return lines;
     }
 
-    /** Where the part of the text that begins at {@code start} and takes at most so many cells ends. */
+    /** Returns the end of the longest substring that begins at {@code start} and fits into {@code cells} cells. */
     private static int end(String text, int start, int cells) {
         int used = 0;
         int end = start;

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which order a result's fields stand side by side: as a SELECT or RETURNING lists them, then {@code _id}, then the
- * others by name. Rows themselves have no order of fields.
+ * The order of a result's columns: first as a SELECT or RETURNING lists them, then {@code _id}, then the other fields
+ * by name. Rows themselves have no order of fields.
  */
 public final class ColumnOrder {
     private final SequencedSet<String> listed;
@@ -25,17 +25,17 @@ public final class ColumnOrder {
         this.listed = listed;
     }
 
-    /** These columns first. */
+    /** Returns the order in which these columns come first. */
     static ColumnOrder of(List<String> columns) {
         return new ColumnOrder(new LinkedHashSet<>(columns));
     }
 
-    /** The order that a statement asks for; none when it is unknown to this version. */
+    /** Returns the order that a statement asks for. A statement that this version cannot parse asks for none. */
     public static ColumnOrder of(String statement) {
         try {
             return new ColumnOrder(names(projections(Parser.parse(statement))));
         } catch (IbidException unknown) {
-            // A newer server may know more of the language; the order of columns is all that is lost.
+            // A newer server may know more of the language. Only the order of the columns is lost.
             return new ColumnOrder(new LinkedHashSet<>());
         }
     }
@@ -71,7 +71,7 @@ public final class ColumnOrder {
         return names;
     }
 
-    /** The fields of all rows in this order. */
+    /** Returns the names of all fields of these rows, in this order. */
     List<String> of(Collection<Value.Struct> rows) {
         TreeSet<String> fields = new TreeSet<>(ValueOrder.KEYS);
         for (Value.Struct row : rows) {

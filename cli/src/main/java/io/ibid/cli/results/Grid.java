@@ -5,27 +5,31 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How wide the columns of a table are. Each is as wide as its widest cell while all fit into the terminal; otherwise
- * the widest ones give way. Where nothing limits the line, such as in a pipe, nothing is cut, and a cell that is much
- * longer than others only pushes its own line out of line.
+ * The widths of a table's columns. Each column is as wide as its widest cell if all fit into the terminal, and
+ * otherwise the widest columns shrink. If lines have no limit, as in a pipe, nothing is truncated, and a cell that is
+ * much longer than the others misaligns only its own line.
  */
 final class Grid {
     static final String GAP = "  ";
     private static final int COLUMN_MIN = 6;
 
-    /** Where lines may be of any length: a column is not widened for a cell beyond this. */
+    /** If lines have no limit, a column is not widened for a cell that is wider than this. */
     private static final int ALIGNED_MAX = 120;
 
     private final int columns;
     private int[] widths = new int[0];
     private boolean[] isNumber = new boolean[0];
 
-    /** @param columns the width of the terminal; {@link Integer#MAX_VALUE} when nothing limits the line */
+    /**
+     * Creates a grid without columns.
+     *
+     * @param columns the width of the terminal; {@link Integer#MAX_VALUE} if lines have no limit
+     */
     Grid(int columns) {
         this.columns = columns;
     }
 
-    /** Whether so many columns can be shown side by side so that each is readable. */
+    /** Returns whether these columns can be shown side by side so that each is readable. */
     static boolean fits(List<String> names, List<List<String>> rows, int columns) {
         long least = (long) GAP.length() * (names.size() - 1);
         for (int i = 0; i < names.size(); i++) {
@@ -42,9 +46,9 @@ final class Grid {
     }
 
     /**
-     * Makes space for these rows, and keeps the space that earlier ones have got.
+     * Widens the columns for these rows, and keeps the widths that earlier rows have needed.
      *
-     * @param isNumber which columns stand to the right
+     * @param isNumber which columns are aligned to the right
      */
     void measure(List<String> names, List<List<String>> rows, boolean[] isNumber) {
         this.isNumber = isNumber.clone();
@@ -74,7 +78,7 @@ final class Grid {
             if (widths[widest] <= COLUMN_MIN) {
                 break; // more columns than the terminal can show: let it wrap
             }
-            // As far as the next widest column, but no further than necessary.
+            // Shrink it to the width of the next widest column, but no further than necessary.
             int next = COLUMN_MIN;
             for (int width : widths) {
                 next = width < widths[widest] ? Math.max(next, width) : next;
@@ -94,7 +98,7 @@ final class Grid {
         return line.toString().stripTrailing();
     }
 
-    /** The line below the names. */
+    /** Returns the horizontal rule below the names. */
     String rule() {
         List<String> rules = new ArrayList<>();
         for (int width : widths) {

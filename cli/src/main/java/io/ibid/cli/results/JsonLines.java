@@ -4,7 +4,7 @@ import io.ibid.core.value.Value;
 import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 
-/** One JSON object a line. */
+/** Prints one JSON object per line. */
 final class JsonLines implements RowPrinter {
     private final PrintWriter out;
 

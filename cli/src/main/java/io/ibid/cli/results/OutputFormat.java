@@ -1,9 +1,9 @@
 package io.ibid.cli.results;
 
-/** How rows are printed. The lower-case name is what the command line takes. */
+/** How rows are printed. The command line accepts the names in lower case. */
 public enum OutputFormat {
     /** Columns for people, as wide as the terminal. */
     TABLE,
-    /** One JSON object a line, for programs. */
+    /** One JSON object per line, for programs. */
     JSON
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One attribute of an operator in a plan, as people read it: what goes without saying is left out. */
+/** Formats one attribute of an operator in a plan for people, and omits default values. */
 final class PlanDetail {
 
     private PlanDetail() {}
@@ -42,7 +42,7 @@ final class PlanDetail {
         return key.get("direction").equals(Value.of("desc")) ? path + " DESC" : path;
     }
 
-    /** {@code by_year  year > 2000}, with a comma between the ranges of one key. */
+    /** Formats an index scan, as in {@code by_year  year > 2000}, with a comma between the ranges of one key. */
     private static String index(Value.Struct index) {
         String spans = each(index.get("spans"), ", ", PlanDetail::span);
         return Cells.text(index.get("index")) + (spans.isEmpty() ? "" : "  " + spans);
@@ -68,7 +68,7 @@ final class PlanDetail {
         return Cells.text(bound.get("expr")).replace("`", "");
     }
 
-    /** How many rows came out, and how long the operator itself took where that was measured. */
+    /** Formats how many rows the operator produced, and how long it took itself, if that was measured. */
     private static String stats(Value.Struct stats) {
         String rows = stats.get("documentsOut") instanceof Value.Int out ? Long.toString(out.value()) : "0";
         if (!(stats.get("phaseTimes") instanceof Value.Struct phases)) {

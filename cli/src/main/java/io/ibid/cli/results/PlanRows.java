@@ -5,8 +5,8 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /**
- * Draws plans and advice where rows hold some, as those of EXPLAIN and ADVISE and the last one of PROFILE do; others go
- * on to a table.
+ * Draws the plans and the advice in the rows of EXPLAIN and ADVISE, and in the last row of PROFILE. Other rows are
+ * passed on to a table.
  */
 final class PlanRows implements RowPrinter {
     private final PrintWriter out;
@@ -33,7 +33,7 @@ final class PlanRows implements RowPrinter {
         }
     }
 
-    /** What comes of it, and the statements, ready to be copied. */
+    /** Prints the outcome of ADVISE, and its statements, ready to be copied. */
     private void advise(Value.Struct advice) {
         out.append(Cells.text(advice.get("outcome"))).append('\n');
         for (String list : List.of("suggestedIndexes", "existingIndexes", "failedIndexes")) {

@@ -4,7 +4,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A query plan as a tree of operators, one a line, each with what it works on behind its name. */
+/** Draws a query plan as a tree with one operator per line, each followed by its attributes. */
 final class PlanTree {
     private static final String OPERATOR = "#operator";
 
@@ -12,7 +12,7 @@ final class PlanTree {
 
     private PlanTree() {}
 
-    /** Whether this is a plan, or a part of one. */
+    /** Returns whether a value is a plan, or a part of one. */
     static boolean isPlan(Value value) {
         return value instanceof Value.Struct node && node.get(OPERATOR) instanceof Value.Text;
     }

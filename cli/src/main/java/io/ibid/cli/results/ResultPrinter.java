@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Prints what a statement yields: its rows as they come, then what it wrote, then its warnings. */
+/** Prints the result of a statement: its rows as they arrive, then the documents that it wrote, then its warnings. */
 public final class ResultPrinter {
     private static final int IDS_SHOWN = 10;
 
@@ -23,8 +23,10 @@ public final class ResultPrinter {
     private final int columns;
 
     /**
-     * @param err takes the warnings
-     * @param columns the width of the terminal; {@link Integer#MAX_VALUE} when nothing limits the line
+     * Creates a printer.
+     *
+     * @param err receives the warnings
+     * @param columns the width of the terminal; {@link Integer#MAX_VALUE} if lines have no limit
      */
     public ResultPrinter(PrintWriter out, PrintWriter err, OutputFormat format, int columns) {
         this.out = out;
@@ -34,9 +36,9 @@ public final class ResultPrinter {
     }
 
     /**
-     * Prints all of it, or stops when nobody reads the output any more.
+     * Prints the whole result, or stops early if the output has no reader any more.
      *
-     * @param note put behind the last line of a table's summary, such as how long it took; may be empty
+     * @param note appended to the last line of a table's summary, such as the elapsed time; may be empty
      */
     public void print(String statement, Answer answer, Supplier<String> note) {
         RowPrinter rows = format == OutputFormat.JSON
@@ -64,7 +66,7 @@ public final class ResultPrinter {
         printWarnings(answer);
     }
 
-    /** Prints an array of objects that no statement has made, with these columns first. */
+    /** Prints an array of objects that does not come from a statement, with these columns first. */
     public void printList(Value list, List<String> columnOrder) {
         List<Value> elements = list instanceof Value.Array array ? array.elements() : List.of();
         RowPrinter rows = format == OutputFormat.JSON
@@ -108,7 +110,7 @@ public final class ResultPrinter {
                 + (ids.size() > IDS_SHOWN ? ", …" : "") + commit;
     }
 
-    /** What a statement does to documents; empty when it concerns none. */
+    /** Returns the verb for what a statement does to documents, or an empty string if it affects none. */
     private static String verb(String statement) {
         try {
             return switch (Parser.parse(statement)) {

@@ -2,11 +2,11 @@ package io.ibid.cli.results;
 
 import io.ibid.core.value.Value;
 
-/** Prints rows as they come. */
+/** Prints rows as they arrive. */
 interface RowPrinter {
 
     void add(Value.Struct row);
 
-    /** Prints what was kept back. */
+    /** Prints the buffered rows. */
     void finish();
 }

@@ -8,22 +8,22 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A few rows in columns that fit the terminal; what does not fit into a cell ends with an ellipsis. Numbers stand to
- * the right.
+ * A few rows in columns that fit the terminal. A value that does not fit into its cell ends with an ellipsis. Numbers
+ * are aligned to the right.
  */
 public final class Table {
     private final List<String> names;
     private final List<List<String>> cells = new ArrayList<>();
     private final boolean[] isNumber;
 
-    /** An empty table with these columns. */
+    /** Creates an empty table with these columns. */
     public Table(List<String> names) {
         this.names = names.stream().map(Printable::line).toList();
         this.isNumber = new boolean[names.size()];
         Arrays.fill(isNumber, true);
     }
 
-    /** A table with a column for each field that any of these rows has. */
+    /** Returns a table with a column for each field that any of these rows has. */
     public static Table of(ColumnOrder order, List<Value.Struct> rows) {
         List<String> names = order.of(rows);
         Table table = new Table(names);
@@ -50,7 +50,7 @@ public final class Table {
         return cells.isEmpty();
     }
 
-    /** A header, a rule and the rows, none wider than so many cells. */
+    /** Returns a header, a rule and the rows, none wider than {@code columns} cells. */
     public List<String> lines(int columns) {
         Grid grid = new Grid(columns);
         grid.measure(names, cells, isNumber);

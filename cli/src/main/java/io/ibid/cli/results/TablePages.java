@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A table of any length. The widths of its columns are found page by page, so that only one page is in memory; a field
- * that first appears on a later page gets a column there, below a new header. When the terminal is too narrow for the
- * columns, each row is printed as a record, one field a line.
+ * A table of any length. The widths of its columns are measured page by page, so that only one page is in memory. A
+ * field that first appears on a later page gets a column there, below a new header. If the terminal is too narrow for
+ * the columns, each row is printed as a record, with one field per line.
  */
 final class TablePages implements RowPrinter {
     private static final int PAGE_ROWS = 500;
@@ -85,10 +85,7 @@ final class TablePages implements RowPrinter {
         charactersOfPage = 0;
     }
 
-    /**
-     * Adds the fields that this page has and no page before had; a column is one of numbers as long as nothing else was
-     * in it.
-     */
+    /** Adds the fields that first appear on this page. A column is numeric as long as it has held only numbers. */
     private void extendNames() {
         List<String> all = new ArrayList<>(names);
         order.of(page).stream().filter(name -> !all.contains(name)).forEach(all::add);
@@ -110,7 +107,7 @@ final class TablePages implements RowPrinter {
                 .mapToInt(Cells::width)
                 .max()
                 .orElse(0);
-        // Names give way to values only where both do not fit.
+        // Names are truncated only if they do not fit beside the values.
         label = Math.min(label, Math.max(Math.max(1, columns / 3), columns - Grid.GAP.length() - widest));
         long number = rowsPrinted;
         for (List<String> row : cells) {
@@ -118,7 +115,7 @@ final class TablePages implements RowPrinter {
         }
     }
 
-    /** One row, a field a line. */
+    /** One row, printed with one field per line. */
     private record Record(List<String> names, List<String> cells) {
         private static final int LINES_MAX = 5;
 

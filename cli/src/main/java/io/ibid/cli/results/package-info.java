@@ -1,6 +1,6 @@
 /**
- * How results are printed: tables that fit a terminal, records one below the other when a table would not fit, JSON for
- * programs. Rows are printed as they come, so the memory needed does not grow with the result.
+ * Prints results: as tables that fit a terminal, as records if a table would not fit, or as JSON for programs. Rows are
+ * printed as they arrive, so the memory does not grow with the result.
  */
 @NullMarked
 package io.ibid.cli.results;

@@ -62,7 +62,10 @@ final class ClusterOptions {
     @Mixin
     private ObjectStoreOptions objectStore = new ObjectStoreOptions();
 
-    /** Whether the server belongs to a cluster. If not, refuses the options that would have no effect. */
+    /**
+     * Returns whether the server belongs to a cluster. If it does not, this rejects the options that would have no
+     * effect.
+     */
     boolean isEnabled() {
         if (!brokers.isEmpty()) {
             return true;

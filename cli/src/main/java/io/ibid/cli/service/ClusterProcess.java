@@ -8,7 +8,7 @@ import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.util.List;
 
-/** {@code serve --kafka}: one server of a cluster, until the process is stopped. */
+/** {@code serve --kafka}: runs one server of a cluster, until the process is stopped. */
 final class ClusterProcess {
     private ClusterProcess() {}
 

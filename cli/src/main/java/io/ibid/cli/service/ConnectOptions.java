@@ -26,7 +26,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that say whom a peer or a regional server dials, how it logs in there, and what it subscribes to. */
+/**
+ * The options for the remote peers that a peer or a regional server dials: their addresses, its login there, and its
+ * subscriptions.
+ */
 final class ConnectOptions {
     static final String DEFAULT_DEV_TOKEN = "development";
 
@@ -80,7 +83,8 @@ final class ConnectOptions {
     }
 
     /**
-     * Checks the options of a small peer before anything is opened, and returns what applies them to the open database.
+     * Checks the options of a small peer before anything is opened, and returns a function that applies them to the
+     * open database.
      */
     Consumer<OpenDatabase> forPeer(boolean hasSharedKey, String devToken) {
         List<ServerAddress> servers = servers();
@@ -89,9 +93,9 @@ final class ConnectOptions {
     }
 
     /**
-     * As {@link #forPeer}, for a server. Its result must be applied before the database runs a statement.
+     * Works like {@link #forPeer}, for a server. The result must be applied before the database runs a statement.
      *
-     * @param devToken the token that this server demands, which it also shows upstream; null if it demands none
+     * @param devToken the token that this server demands, which it also presents upstream; null if it demands none
      */
     Consumer<OpenDatabase> forServer(boolean hasSharedKey, @Nullable String devToken) {
         if (connect.isEmpty() && !subscribe.isEmpty()) {
@@ -107,7 +111,11 @@ final class ConnectOptions {
         };
     }
 
-    /** @param consequence what the process does not receive */
+    /**
+     * Prints a note if there is no subscription.
+     *
+     * @param consequence completes the sentence "it will receive ..."
+     */
     void noteIfUnsubscribed(PrintWriter err, String subject, String consequence) {
         if (subscribe.isEmpty()) {
             err.println("note: this " + subject + " has no --subscribe, so it will receive " + consequence);
@@ -131,7 +139,7 @@ final class ConnectOptions {
         return servers;
     }
 
-    /** Refuses at the start an address that this peer would never be allowed to dial. */
+    /** Rejects at the start an address that this peer would never be allowed to dial. */
     private static void requireAllowed(String address, boolean hasSharedKey, int urls) {
         try {
             if (ServerAddress.isUrl(address)) {

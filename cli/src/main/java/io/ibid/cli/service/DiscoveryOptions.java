@@ -38,9 +38,9 @@ final class DiscoveryOptions {
     }
 
     /**
-     * Checks the options before anything is opened, and returns what applies them to the open database.
+     * Checks the options before anything is opened, and returns a function that applies them to the open database.
      *
-     * @param canAuthenticate whether the peer has a shared key, or a server to log in at
+     * @param canAuthenticate whether the peer has a shared key, or a server to log in to
      */
     Consumer<SyncControl> check(boolean canAuthenticate, PrintWriter err) {
         if (syncGroup < 0 || syncGroup > MAX_SYNC_GROUP) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid kafka}: Apache Kafka's brokers on loopback, and Kafka's own tools. */
+/** {@code ./ibid kafka}: runs Apache Kafka's brokers on loopback, or one of Kafka's own tools. */
 @Command(
         name = "kafka",
         description = {
@@ -66,7 +66,7 @@ public final class KafkaCommand implements Callable<Integer> {
 
     private final CountDownLatch stopping = new CountDownLatch(1);
 
-    /** Leaves all that follows a tool's name to the tool. */
+    /** Passes all arguments after a tool's name to the tool. */
     static final class ToolArguments implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code serve} that say how devices log in. */
+/** The options of {@code serve} that configure how devices log in. */
 final class LoginOptions {
     private static final Pattern BY_PROVIDER = Pattern.compile("([\\w.-]{1,64})=(.+)");
 
@@ -216,7 +216,7 @@ final class LoginOptions {
         return byName;
     }
 
-    /** Errors do not quote a value, because a URL may contain a secret. */
+    /** Groups values by provider. Errors do not quote a value, because a URL may contain a secret. */
     private static Map<String, List<String>> allByProvider(String option, List<String> values) {
         Map<String, List<String>> byName = new LinkedHashMap<>();
         for (String value : values) {

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** The options of {@code serve} that say where a cluster keeps checkpoints and attachments. */
+/** The options of {@code serve} that configure where a cluster keeps checkpoints and attachments. */
 final class ObjectStoreOptions {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectStoreOptions.class);
 
@@ -82,7 +82,7 @@ final class ObjectStoreOptions {
                             + " or EKS Pod Identity) or instance (EC2). Without it, no such service is contacted.")
     private @Nullable String role;
 
-    /** Whether any of these options was given. */
+    /** Returns whether any of these options was given. */
     boolean isGiven() {
         return location != null || intervalSeconds != null || hasS3Options();
     }
@@ -92,7 +92,7 @@ final class ObjectStoreOptions {
                 .anyMatch(Objects::nonNull);
     }
 
-    /** Null without {@code --object-store}. */
+    /** Returns the settings, or null without {@code --object-store}. */
     @Nullable
     ObjectStoreSettings settings() {
         return settings(System.getenv());
@@ -141,7 +141,7 @@ final class ObjectStoreOptions {
         return new ObjectStoreSettings(() -> new S3Store(bucket, credentials), interval());
     }
 
-    /** Options win over variables. */
+    /** Chooses the source of credentials. Options win over variables. */
     private S3Credentials.Source credentials(String url, S3Bucket bucket, Map<String, String> environment) {
         boolean hasKeyOptions = accessKey != null || secretKey != null;
         if (Stream.of(hasKeyOptions, credentialsFile != null, role != null)
@@ -202,7 +202,7 @@ final class ObjectStoreOptions {
         }
     }
 
-    /** The first of the variables that is set and not empty. */
+    /** Returns the first of the variables that is set and not empty, or null. */
     private static @Nullable String variable(Map<String, String> environment, String... names) {
         return Stream.of(names)
                 .map(name -> environment.getOrDefault(name, ""))

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid peer}: a small peer as a process of its own. */
+/** {@code ./ibid peer}: runs a small peer as a process of its own. */
 @Command(
         name = "peer",
         description = {

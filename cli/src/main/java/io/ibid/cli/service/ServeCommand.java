@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid serve}: a server for one database. */
+/** {@code ./ibid serve}: runs a server. */
 @Command(
         name = "serve",
         description = {
@@ -99,7 +99,10 @@ public final class ServeCommand implements Callable<Integer> {
         }
     }
 
-    /** Without a provider and a shared key, the peer port asks peers on this machine for no credential. */
+    /**
+     * Checks a peer port that has neither a provider nor a shared key, and therefore asks peers on this machine for no
+     * credential.
+     */
     private void checkOpenPeerPort(Address address, boolean hasDevelopmentToken) {
         if (hasDevelopmentToken) {
             Console.warning(

@@ -22,8 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ready line and the shutdown of {@code serve} and {@code peer}. What is open is closed in reverse order, so that a
- * client never meets a closed database behind an open port.
+ * The ready line and the shutdown of {@code serve} and {@code peer}. Resources are closed in reverse order, so that a
+ * client never finds a closed database behind an open port.
  */
 final class ServiceLifecycle implements AutoCloseable {
     private final DatabaseOptions main;
@@ -43,7 +43,7 @@ final class ServiceLifecycle implements AutoCloseable {
         this.err = err;
     }
 
-    /** The main database, with the system parameters of the command line. */
+    /** Returns the options of the main database, with the system parameters of the command line. */
     DatabaseOptions main() {
         return main;
     }
@@ -53,7 +53,7 @@ final class ServiceLifecycle implements AutoCloseable {
         return resource;
     }
 
-    /** Owns a server that has just started, and tells the operator how to reach it. */
+    /** Takes ownership of a server that has just started, and tells the operator how to reach it. */
     void announce(Server started, ServerOptions options) {
         server = own(started);
         hasOwnAuthority = options.tls() instanceof TlsChoice.FromOwnAuthority;
@@ -70,7 +70,7 @@ final class ServiceLifecycle implements AutoCloseable {
         }
     }
 
-    /** A browser cannot open a wildcard address. */
+    /** Returns a host that a browser can open, which a wildcard address is not. */
     private static String browserHost(String host, TlsChoice tls) {
         if (tls instanceof TlsChoice.FromOwnAuthority(List<String> names) && !names.isEmpty()) {
             return names.getFirst();
@@ -95,7 +95,7 @@ final class ServiceLifecycle implements AutoCloseable {
         err.println("The TLS certificate is from this server's own CA. Clients trust it with: --ca " + file);
     }
 
-    /** Prints the ready line and stays until the process is told to end, then closes everything and ends it. */
+    /** Prints the ready line, and waits for a signal. The shutdown hook then closes everything and ends the process. */
     int serve() {
         if (server != null && hasOwnAuthority) {
             publishAuthority(server); // only now has a server of a cluster read the rotations
@@ -116,7 +116,10 @@ final class ServiceLifecycle implements AutoCloseable {
         return 0;
     }
 
-    /** A signal alone would make the exit code 143, which says that it did not end well. */
+    /**
+     * Drains and closes the server, and halts with an explicit exit code. After a signal the JVM would exit with 143,
+     * which indicates a failure.
+     */
     @SuppressWarnings("CatchAndPrintStackTrace")
     private void end(CountDownLatch closed) {
         int code = 0;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over
+ * The options that {@code serve} and {@code peer} have in common: the database's folder, and who may access it over
  * HTTP.
  */
 final class ServingOptions {
@@ -48,8 +48,8 @@ final class ServingOptions {
     private CommandSpec command;
 
     /**
-     * {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another
-     * server.
+     * This option does not read {@code IBID_API_KEY}, which belongs to the client commands: it may hold a key with
+     * fewer rights, or the key of another server.
      */
     @Option(
             names = "--api-key",
@@ -86,7 +86,7 @@ final class ServingOptions {
     @Mixin
     private TrafficOptions traffic = new TrafficOptions();
 
-    /** What the database is opened with, in addition. */
+    /** Adds the encryption key and the shared key to the database's options. */
     DatabaseOptions secured(DatabaseOptions plain) {
         DatabaseOptions options = plain.encryptedWith(encryption.key());
         Path file = sharedKey;
@@ -103,7 +103,7 @@ final class ServingOptions {
         }
     }
 
-    /** The options of the HTTP port that {@code serve} and {@code peer} share. */
+    /** Returns the options of the HTTP port that {@code serve} and {@code peer} share. */
     ServerOptions http(Address address) {
         ServerOptions server = new ServerOptions(address.host(), address.port())
                 .operatorKey(apiKey)
@@ -113,7 +113,7 @@ final class ServingOptions {
         return server;
     }
 
-    /** Refuses the options of the HTTP port on a peer that has none. */
+    /** Rejects the options of the HTTP port on a peer that has none. */
     void requireNoHttpOptions() {
         if (apiKey != null || metricsKey != null) {
             throw CommandFailure.usage(
@@ -124,7 +124,7 @@ final class ServingOptions {
         }
     }
 
-    /** The database's own folder. */
+    /** Returns the database's own folder. */
     Path folder() {
         return DataFolder.find(data, DataFolder.named(databaseId, command)).folder();
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One database that this process serves until the process is stopped: what a single server and a peer have in common.
+ * One database that this process serves until the process is stopped. Both a single server and a peer use this class.
  */
 final class ServingProcess implements AutoCloseable {
     private final ServiceLifecycle lifecycle;
@@ -36,7 +36,7 @@ final class ServingProcess implements AutoCloseable {
         database.mesh().introduce(Device.described(deviceName, PeerDescription.NO_METADATA));
     }
 
-    /** In files too, so that a server can ask for it. On stderr comes what came before. */
+    /** Also writes the log to files, so that a server can request it. The output on stderr stays the same. */
     private void keepLog(Path folder) {
         LogRouter log = LogRouter.INSTANCE;
         Logger provider = LoggerFactory.getLogger("io.ibid");
@@ -49,7 +49,7 @@ final class ServingProcess implements AutoCloseable {
         lifecycle.own(() -> log.close(folder));
     }
 
-    /** Answers statements over HTTP. */
+    /** Starts the HTTP port. */
     void http(ServerOptions options) {
         lifecycle.announce(Server.start(database, options), options);
     }

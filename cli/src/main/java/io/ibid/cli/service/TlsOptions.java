@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options of {@code serve} and {@code peer} that say whether the HTTP port uses TLS, and with which certificate.
+ * The options of {@code serve} and {@code peer} that decide whether the HTTP port uses TLS, and with which certificate.
  */
 final class TlsOptions {
     @Option(
@@ -38,7 +38,7 @@ final class TlsOptions {
             description = "Serve plain HTTP on any address, for a proxy on another host that terminates TLS.")
     private boolean plain;
 
-    /** Whether any of these options was given. */
+    /** Returns whether any of these options was given. */
     boolean isGiven() {
         return plain || asksForTls();
     }
@@ -47,7 +47,11 @@ final class TlsOptions {
         return onLoopback || certificate != null || key != null || !names.isEmpty();
     }
 
-    /** @throws CommandFailure for options that contradict each other */
+    /**
+     * Returns the TLS of a port on this host.
+     *
+     * @throws CommandFailure for options that contradict each other
+     */
     TlsChoice choice(String host) {
         if (plain) {
             if (asksForTls()) {

@@ -8,9 +8,9 @@ import io.ibid.core.query.syntax.Trees;
 import java.util.List;
 
 /**
- * Whether what was typed so far can be run. A statement that writes waits for its semicolon: {@code DELETE FROM cars}
- * is whole, but its WHERE may be on the next line. Any other statement runs as soon as it is whole, or after an empty
- * line, so that its error is shown.
+ * Decides whether the input so far can be run. A statement that writes waits for its semicolon:
+ * {@code DELETE FROM cars} is complete, but its WHERE may follow on the next line. Any other statement runs as soon as
+ * it is complete, or after an empty line, so that its error is shown.
  */
 final class Completeness {
     private Completeness() {}
@@ -37,7 +37,7 @@ final class Completeness {
         try {
             return Parser.parse(text) instanceof Command.Select select && lacksFrom(select);
         } catch (QueryException broken) {
-            // The parser puts an error about something that is missing right behind the last token.
+            // The parser places an error about a missing part directly after the last token.
             String code = text.substring(0, codeEnd);
             int lineStart = code.lastIndexOf('\n') + 1;
             int line = (int) code.lines().count();
@@ -46,7 +46,10 @@ final class Completeness {
         }
     }
 
-    /** {@code SELECT 1 + 1} needs no FROM; what names fields makes sense with one only, so it is still to come. */
+    /**
+     * Returns whether a FROM must still follow. {@code SELECT 1 + 1} needs none, but a projection that names fields
+     * does.
+     */
     private static boolean lacksFrom(Command.Select select) {
         return select.from() == null
                 && select.projections().stream()

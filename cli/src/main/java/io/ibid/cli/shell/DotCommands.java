@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What the shell can do besides running statements: everything that begins with a dot. */
+/** The shell's commands other than statements. Each begins with a dot. */
 final class DotCommands {
 
-    /** What a dot command does with the text behind its name. */
+    /** Runs a dot command with the text after its name. */
     private interface Action {
         void run(Session session, String rest);
     }
@@ -21,8 +21,8 @@ final class DotCommands {
     /**
      * One command.
      *
-     * @param name with the dot
-     * @param arguments as help shows them
+     * @param name the name with its dot
+     * @param arguments the arguments as the help shows them
      */
     record Dot(String name, String arguments, String description, Action action) {}
 
@@ -80,7 +80,7 @@ final class DotCommands {
                                 : rest);
     }
 
-    /** The command of that name, or the only one that begins so. */
+    /** Finds the command with this name, or the only one with this prefix. */
     private Dot find(String name) {
         String wanted = name.toLowerCase(Locale.ROOT);
         String synonym = wanted.equals(".exit") ? ".quit" : wanted;

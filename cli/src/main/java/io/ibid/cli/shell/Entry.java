@@ -3,11 +3,11 @@ package io.ibid.cli.shell;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What was entered at once may hold several statements, or one dot command. */
+/** Splits one input, which may hold several statements, or one dot command. */
 final class Entry {
     private Entry() {}
 
-    /** The parts to run one after another, none of them blank. */
+    /** Returns the parts to run in order. None of them is blank. */
     static List<String> parts(String text) {
         List<String> parts = new ArrayList<>();
         String rest = text.strip();

@@ -9,8 +9,8 @@ import org.jline.reader.LineReaderBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where what was entered is kept for the next time: {@code ~/.ibid_history}, or the file that IBID_HISTORY names; none
- * when that is empty. Statements hold data, so nobody else may read it.
+ * The file that keeps the shell's history: {@code ~/.ibid_history}, or the file that IBID_HISTORY names. If that
+ * variable is empty, there is no file. Statements hold data, so only the user may read the file.
  */
 record HistoryFile(@Nullable Path path) {
     private static final int LINES_MAX = 5_000;
@@ -23,7 +23,9 @@ record HistoryFile(@Nullable Path path) {
         return new HistoryFile(Path.of(System.getProperty("user.home"), ".ibid_history"));
     }
 
-    /** Lets the editor load and keep it; without a file that can be written there is no history beyond this time. */
+    /**
+     * Lets the line editor load and save the history. Without a writable file, the history lasts only for this session.
+     */
     void attach(LineReaderBuilder builder) {
         if (path != null && isWritable(path)) {
             builder.variable(LineReader.HISTORY_FILE, path)

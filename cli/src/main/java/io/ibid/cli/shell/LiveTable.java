@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One state of a watched result, as much of it as a screen can show.
+ * One state of a watched result, with as many rows as a screen can show.
  *
  * @param rows the first rows
- * @param total how many rows there are
- * @param update how many states came before
+ * @param total the number of all rows
+ * @param update the number of earlier states
  */
 record LiveTable(String statement, List<Value.Struct> rows, long total, long commitId, long update) {
     private static final int ROWS_KEPT = 200;
@@ -31,12 +31,12 @@ record LiveTable(String statement, List<Value.Struct> rows, long total, long com
         return new LiveTable(statement, rows, total, answer.commitId(), update);
     }
 
-    /** Whether it shows the same as another state. */
+    /** Returns whether this state shows the same result as another. */
     boolean isSameResult(LiveTable other) {
         return total == other.total && rows.equals(other.rows);
     }
 
-    /** A header, a rule and as many rows as there are lines, the last one telling how many are left out. */
+    /** Returns a header, a rule and as many rows as fit. If rows are omitted, the last line counts them. */
     List<String> lines(int columns, int linesMax) {
         int shown = rows.size() + 2 <= linesMax && total == rows.size()
                 ? rows.size()
@@ -52,7 +52,7 @@ record LiveTable(String statement, List<Value.Struct> rows, long total, long com
         return lines;
     }
 
-    /** The state as one line for programs. */
+    /** Returns the state as one line of JSON. */
     String json() {
         return Printable.json(Value.Struct.builder()
                 .put("commitId", Value.of(commitId))
@@ -61,7 +61,7 @@ record LiveTable(String statement, List<Value.Struct> rows, long total, long com
                 .build());
     }
 
-    /** {@code 3 rows, commit 17, 2 changes}. */
+    /** Summarizes the state, as in {@code 3 rows, commit 17, 2 changes}. */
     String summary() {
         return Count.of(total, "row") + ", commit " + commitId + ", " + Count.of(update, "change");
     }

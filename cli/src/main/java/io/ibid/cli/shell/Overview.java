@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** {@code .collections} and {@code .fields}: what there is to ask for. */
+/** {@code .collections} and {@code .fields}: list the collections, and the fields in a sample of their documents. */
 final class Overview {
     private static final int SAMPLE = 200;
 
@@ -59,7 +59,7 @@ final class Overview {
         }
     }
 
-    /** What was seen of one field. */
+    /** The types of one field, and the number of documents that have it. */
     private static final class Seen {
         private final SortedSet<String> types = new TreeSet<>();
         private int documents;

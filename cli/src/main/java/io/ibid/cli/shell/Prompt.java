@@ -7,7 +7,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 
-/** Reads what to run from the user at a terminal, with editing, history and completion. An error ends nothing. */
+/** Reads input from the user at a terminal, with editing, history and completion. An error does not end the shell. */
 final class Prompt {
     private static final String FIRST = "ibid> ";
     private static final String NEXT = "  ... ";
@@ -37,7 +37,7 @@ final class Prompt {
         this.reader = builder.build();
     }
 
-    /** Reads and runs until the user leaves. */
+    /** Reads and runs input until the user exits. */
     void run() throws IOException {
         terminal.handle(Terminal.Signal.INT, signal -> session.interrupt());
         while (!session.isOver()) {
@@ -60,7 +60,7 @@ final class Prompt {
         reader.getHistory().save();
     }
 
-    /** Ctrl-C throws away what was typed; whoever has typed nothing may want to leave. */
+    /** Handles Ctrl-C, which discards the input. On an empty line the user may want to exit, so this shows how. */
     private void discarded(String typed) {
         if (typed.isBlank() && !isWarned) {
             isWarned = true;

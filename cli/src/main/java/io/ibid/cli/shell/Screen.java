@@ -3,40 +3,41 @@ package io.ibid.cli.shell;
 import io.ibid.cli.results.OutputFormat;
 import java.io.PrintWriter;
 
-/** Where a session shows things: a terminal, or streams that are read later. */
+/** The output of a session: a terminal, or streams that are read later. */
 interface Screen {
 
     PrintWriter out();
 
     /**
-     * For errors and warnings; on a terminal the same as {@link #out()}, so that they stand below what they belong to.
+     * Returns the stream for errors and warnings. On a terminal it is the same as {@link #out()}, so that they appear
+     * below their statement's output.
      */
     PrintWriter err();
 
-    /** The width of the terminal now, {@link Integer#MAX_VALUE} when nothing limits the line. */
+    /** Returns the current width of the terminal, or {@link Integer#MAX_VALUE} if lines have no limit. */
     int columns();
 
-    /** Whether a person looks at it and can answer. */
+    /** Returns whether a user is watching, and can respond. */
     boolean isInteractive();
 
     void error(String sentence);
 
-    /** Begins to show something that changes; whatever was shown before comes back when the view is closed. */
+    /** Opens a view of a changing result. The previous content of the screen returns when the view is closed. */
     LiveView live(String title, OutputFormat format);
 
-    /** A result that changes before one's eyes. */
+    /** Shows a result that changes. */
     interface LiveView extends AutoCloseable {
 
-        /** Shows a new state; any thread, one at a time. */
+        /** Shows a new state. Any thread may call this, one at a time. */
         void show(LiveTable state);
 
-        /** Shows that there is no new state, and why. */
+        /** Shows why there is no new state. */
         void fail(String sentence);
 
-        /** Waits until nobody wants to see more. */
+        /** Waits until the view is ended. */
         void await() throws InterruptedException;
 
-        /** Ends {@link #await()}. Any thread. */
+        /** Ends {@link #await()}. Any thread may call this. */
         void end();
 
         @Override

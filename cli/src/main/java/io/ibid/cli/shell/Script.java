@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.io.Reader;
 
 /**
- * Reads what to run from a stream. A semicolon or the end of the stream ends a statement; a line that begins with a dot
- * where a statement could begin is a dot command. The first error ends the script.
+ * Reads input from a stream. A semicolon or the end of the stream ends a statement. A line that begins with a dot,
+ * where a statement could begin, is a dot command. The first error ends the script.
  *
- * <p>An empty line ends a statement that only reads. A statement that writes continues after it, since its WHERE may
- * follow, unless the statement is whole and the next line begins another one.
+ * <p>An empty line ends a statement that only reads. A statement that writes continues after an empty line, since its
+ * WHERE may follow, unless the statement is complete and the next line begins another one.
  */
 final class Script {
     private static final int STATEMENT_CHARACTERS_MAX = 4 << 20;
@@ -20,7 +20,7 @@ final class Script {
     private final BufferedReader lines;
     private final Session session;
     private final StringBuilder pending = new StringBuilder();
-    /** Up to where no string, quoted name or comment is open. */
+    /** The position in the pending text up to which no string, quoted name or comment is open. */
     private int closedTo;
 
     private boolean hasCode;
@@ -33,7 +33,7 @@ final class Script {
         this.session = session;
     }
 
-    /** Runs everything; gives the exit code. */
+    /** Runs the whole script, and returns the exit code. */
     int run() {
         try {
             String text;

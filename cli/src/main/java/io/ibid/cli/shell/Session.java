@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Runs what was entered, one entry after another, and remembers between them how to print and what the parameters are.
- * One thread; only {@link #interrupt()} may come from another one.
+ * Runs the user's entries one after another, and keeps the output format and the parameters between them. Confined to
+ * one thread, except for {@link #interrupt()}.
  */
 final class Session {
     private final StatementClient client;
@@ -32,9 +32,9 @@ final class Session {
     }
 
     /**
-     * Runs one entry: a dot command, a statement with or without a semicolon, or nothing.
+     * Runs one entry: a dot command, a statement with or without a semicolon, or blank text.
      *
-     * @return false when it failed; the error was shown
+     * @return false if the entry has failed, in which case its error was shown
      */
     boolean run(String entry) {
         running = new Cancellation();
@@ -51,7 +51,7 @@ final class Session {
         }
     }
 
-    /** Runs one statement and prints what it yields. */
+    /** Runs one statement and prints its result. */
     void execute(String statement) {
         long startedNs = System.nanoTime();
         try (Answer answer = client.execute(statement, arguments(), running)) {
@@ -68,7 +68,7 @@ final class Session {
         return new ResultPrinter(screen.out(), screen.err(), format, screen.columns());
     }
 
-    /** Stops what runs. Any thread. */
+    /** Cancels the running entry. Any thread may call this. */
     void interrupt() {
         running.request();
     }
@@ -81,7 +81,7 @@ final class Session {
         return screen;
     }
 
-    /** Stops the entry that runs. */
+    /** Returns the cancellation of the running entry. */
     Cancellation cancellation() {
         return running;
     }
@@ -94,7 +94,7 @@ final class Session {
         format = wanted;
     }
 
-    /** What statements name with a colon, by name. */
+    /** Returns the values of the statements' {@code :name} parameters. */
     SortedMap<String, Value> parameters() {
         return parameters;
     }
@@ -111,7 +111,7 @@ final class Session {
         isOver = true;
     }
 
-    /** Whether the user has asked to leave. */
+    /** Returns whether the user has asked to exit. */
     boolean isOver() {
         return isOver;
     }

@@ -11,11 +11,11 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import org.jline.terminal.Terminal;
 
-/** Where the shell is run: at a terminal, or between pipes. */
+/** Starts the shell, at a terminal or on streams. */
 public final class Shell {
     private Shell() {}
 
-    /** Serves whoever sits at this process's terminal until they leave. */
+    /** Runs the shell at this process's terminal until the user exits. */
     public static void atTerminal(StatementClient client, OutputFormat format) {
         try (Terminal terminal = FullScreen.systemTerminal()) {
             at(terminal, client, format, client.isEncrypted() ? new HistoryFile(null) : HistoryFile.ofUser());
@@ -32,7 +32,7 @@ public final class Shell {
     }
 
     /**
-     * Runs what comes from a stream, up to the first error.
+     * Runs the statements of a stream, up to the first error.
      *
      * @return the exit code
      */

@@ -15,7 +15,7 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
 /**
- * Completes what can stand at the cursor: commands, statements, collections after FROM, else fields, functions and
+ * Completes the word at the cursor: commands, statements, collections after FROM, and otherwise fields, functions and
  * keywords.
  */
 final class ShellCompleter implements Completer {
@@ -104,7 +104,7 @@ final class ShellCompleter implements Completer {
             }
         });
         if (!word.contains(".")) {
-            // No blank behind it: what follows are its arguments.
+            // No blank follows a function's name, because its arguments come next.
             Vocabulary.functions()
                     .forEach(name ->
                             candidates.add(new Candidate(name + "(", name, "functions", null, null, null, false)));
@@ -112,7 +112,10 @@ final class ShellCompleter implements Completer {
         }
     }
 
-    /** Without those that stand in CASE and loops only, where there is none: WH is to become WHERE. */
+    /**
+     * Returns the keywords. Outside CASE and loops it omits the keywords that occur only in them, so that WH completes
+     * to WHERE.
+     */
     private static Collection<String> keywords(String before) {
         if (LOOP_OR_CASE.matcher(before).find()) {
             return Vocabulary.keywords();
@@ -123,8 +126,8 @@ final class ShellCompleter implements Completer {
     }
 
     /**
-     * The collections whose fields can stand in the statement, by what stands in front of a path: nothing, or an alias
-     * and a dot.
+     * Returns the collections whose fields the statement can name, by the prefix of their paths: empty, or an alias and
+     * a dot.
      */
     private static SortedMap<String, String> fields(String statement) {
         SortedMap<String, String> collections = new TreeMap<>();

@@ -6,7 +6,7 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 
-/** Tells the editor whether what was typed can be run, and which word the cursor is in. */
+/** Tells the line editor whether the input can be run, and which word the cursor is in. */
 final class ShellParser implements Parser {
 
     @Override
@@ -21,12 +21,15 @@ final class ShellParser implements Parser {
         return new Word(line, cursor, line.substring(start, cursor));
     }
 
-    /** Paths, parameters, quoted names and {@code system:} collections are completed as a whole. */
+    /**
+     * Returns whether a character continues a word. Paths, parameters, quoted names and {@code system:} collections are
+     * completed as a whole.
+     */
     private static boolean isPartOfWord(char character) {
         return Character.isLetterOrDigit(character) || "_.`:~/-".indexOf(character) >= 0;
     }
 
-    /** The line, cut before the word that the cursor stands behind. */
+    /** The line, split before the word that ends at the cursor. */
     private record Word(String line, int cursor, String word) implements CompletingParsedLine {
         @Override
         public int wordCursor() {

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Where statements end in a string that may hold several or none. It only follows strings, quoted names and comments;
- * everything else is for the parser.
+ * Finds the ends of statements in a string that may hold several or none. It tracks only strings, quoted names and
+ * comments, and leaves everything else to the parser.
  */
 final class StatementText {
     private static final Set<String> WRITING =
@@ -21,17 +21,17 @@ final class StatementText {
     }
 
     /**
-     * What was found.
+     * The result of a scan.
      *
-     * @param semicolon where the first semicolon is that ends a statement; negative when there is none
-     * @param codeEnd where the last thing before it ends that is neither blank nor comment; 0 when there is none
-     * @param closedTo where the string, quoted name or comment begins that does not end; the text's length when there
-     *     is none
+     * @param semicolon the position of the first semicolon that ends a statement; negative if there is none
+     * @param codeEnd the end of the last character before it that is neither blank nor in a comment; 0 if there is none
+     * @param closedTo the start of an unterminated string, quoted name or comment; the text's length if there is none
      */
     record Found(int semicolon, int codeEnd, int closedTo) {}
 
     /**
-     * Looks for the end of the first statement, from a place on that is not within a string, quoted name or comment.
+     * Looks for the end of the first statement, starting at a position that is not within a string, quoted name or
+     * comment.
      */
     static Found scan(CharSequence text, int from) {
         StatementText scan = new StatementText(text, from);
@@ -51,15 +51,15 @@ final class StatementText {
         return new Found(-1, codeEnd, text.length());
     }
 
-    /** Whether there is nothing but blanks, comments and semicolons in it. */
+    /** Returns whether the text has only blanks, comments and semicolons. */
     static boolean isBlank(String text) {
         Found found = scan(text, 0);
         return found.codeEnd() == 0 && (found.semicolon() < 0 || isBlank(text.substring(found.semicolon() + 1)));
     }
 
     /**
-     * Whether the first statement of the text changes documents, indexes or settings, judged by its first words. It may
-     * be unfinished.
+     * Returns whether the text's first statement changes documents, indexes or settings. Only its first words are read,
+     * so it may be unfinished.
      */
     static boolean writes(String text) {
         StatementText words = new StatementText(text, 0);
@@ -71,13 +71,15 @@ final class StatementText {
         };
     }
 
-    /** Whether the first word of the text is one with which a statement begins. */
+    /** Returns whether the first word of the text can begin a statement. */
     static boolean beginsStatement(String text) {
         String first = new StatementText(text, 0).nextWord();
         return WRITING.contains(first) || OTHERS.contains(first);
     }
 
-    /** The next word behind blanks and comments, in upper case; empty when something else comes first. */
+    /**
+     * Returns the next word after blanks and comments, in upper case, or an empty string if something else comes first.
+     */
     private String nextWord() {
         while (at < text.length() && (Character.isWhitespace(text.charAt(at)) || isAt("--") || isAt("/*"))) {
             skip();
@@ -89,7 +91,7 @@ final class StatementText {
         return text.subSequence(start, at).toString().toUpperCase(Locale.ROOT);
     }
 
-    /** Passes over a character, or a whole string, quoted name or comment; false when the latter does not end. */
+    /** Skips a character, or a whole string, quoted name or comment. Returns false if the latter is unterminated. */
     private boolean skip() {
         char first = text.charAt(at);
         if (first == '\'' || first == '"') {

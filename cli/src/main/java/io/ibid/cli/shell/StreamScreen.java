@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** Streams that nobody answers on: pipes and files. */
+/** Output to pipes or files, where no user can respond. */
 record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Screen {
 
     @Override

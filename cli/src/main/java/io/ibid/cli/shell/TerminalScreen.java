@@ -8,7 +8,7 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.InfoCmp.Capability;
 
-/** An interactive terminal. */
+/** Output to an interactive terminal. */
 final class TerminalScreen implements Screen {
     private static final int COLUMNS_UNKNOWN = 80;
 

@@ -8,8 +8,8 @@ import org.jline.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A live result on the whole screen of a terminal, redrawn where it changed. What was on the screen before comes back
- * at the end, with the last state below it. A terminal that cannot do this gets one state below the other.
+ * A live result on the whole screen of a terminal, redrawn where it has changed. At the end the previous content of the
+ * screen returns, with the last state below it. A terminal that cannot do this gets one state below the other.
  */
 final class TerminalView implements Screen.LiveView {
     private static final long KEY_WAIT_MS = 50;

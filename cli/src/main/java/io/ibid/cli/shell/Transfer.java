@@ -38,7 +38,7 @@ final class Transfer {
         }
         String collection = words.size() == 2 ? words.get(1) : null;
         boolean isScreen = words.get(0).equals("-");
-        // Documents that go to the screen would run into the bar.
+        // Documents that are printed to the screen would mix with the progress bar.
         Exporter exporter = new Exporter(session.client(), collection, "", feedback(session, !isScreen));
         if (isScreen) {
             exporter.write(session.screen().out(), true, collection == null ? ExportFormat.IBID : ExportFormat.JSONL);
@@ -53,14 +53,14 @@ final class Transfer {
                 session.screen().err(), mayShowProgress && session.screen().isInteractive(), session.cancellation());
     }
 
-    /** A file as people write it; nobody expands the tilde for us here. */
+    /** Parses a path, and expands a leading tilde as a Unix shell would. */
     private static Path path(String text) {
         return text.startsWith("~/")
                 ? Path.of(System.getProperty("user.home")).resolve(text.substring(2))
                 : Path.of(text);
     }
 
-    /** The words of a line; quotes hold one together. */
+    /** Splits a line into words. Quotes group a word that contains blanks. */
     static List<String> words(String line) {
         List<String> words = new ArrayList<>();
         Matcher matcher = WORD.matcher(line);

@@ -22,9 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The words that can be completed: those of the language, collections, and the fields that some documents of a
- * collection have. What was asked for is kept for a few seconds; a database that does not answer soon has nothing to
- * offer.
+ * The words that can be completed: those of the language, the collections, and the fields in a sample of a collection's
+ * documents. Results are cached for a few seconds. A database that does not respond quickly offers no completions.
  */
 final class Vocabulary {
     private static final int SAMPLE = 50;
@@ -63,7 +62,7 @@ final class Vocabulary {
         return Functions.functions().stream().map(Function::name).toList();
     }
 
-    /** All collections as they are written in a statement, those of the system last. */
+    /** Returns all collections as they are written in a statement, with the system collections last. */
     List<String> collections() {
         return kept("collections", () -> {
             List<String> names = new ArrayList<>();
@@ -76,7 +75,7 @@ final class Vocabulary {
         });
     }
 
-    /** The paths that documents of a collection have, as they are written in a statement. */
+    /** Returns the field paths in a sample of a collection, as they are written in a statement. */
     List<String> paths(String collection) {
         return kept("fields " + collection, () -> {
             TreeSet<String> paths = new TreeSet<>();
@@ -96,7 +95,7 @@ final class Vocabulary {
         }
     }
 
-    /** A name, in backticks where it needs them. */
+    /** Returns a name, in backticks if it needs them. */
     static String written(String name) {
         boolean isPlain =
                 PLAIN_NAME.matcher(name).matches() && !RESERVED.contains(name.toUpperCase(java.util.Locale.ROOT));
@@ -116,7 +115,7 @@ final class Vocabulary {
         if (kept == null || kept.untilNs() - System.nanoTime() < 0) {
             List<String> words;
             try {
-                // The line editor prints a completion as it is.
+                // The line editor prints a completion unescaped, so names with control characters are dropped.
                 words = query.run().stream()
                         .filter(word -> Printable.line(word).equals(word))
                         .toList();

@@ -7,7 +7,7 @@ import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.message.CommandFailure;
 import org.jspecify.annotations.Nullable;
 
-/** {@code .watch}: a result that is shown again whenever it changes. */
+/** {@code .watch}: shows a result again whenever it changes. */
 final class WatchCommand {
     private final Session session;
     private final String statement;
@@ -22,7 +22,7 @@ final class WatchCommand {
         if (!(Parser.parse(statement) instanceof Command.Select)) {
             throw CommandFailure.usage("only a SELECT can be watched");
         }
-        // What is wrong with it is better known before the screen changes.
+        // Run the statement once, so that an error is shown before the screen changes.
         try (Answer first = client.execute(statement, session.arguments(), session.cancellation())) {
             first.next();
         }
@@ -39,7 +39,7 @@ final class WatchCommand {
         }
     }
 
-    /** Shows each state that differs from the one before. */
+    /** Shows each state that differs from the previous one. */
     private final class Listener implements StatementClient.WatchListener {
         private final Screen.LiveView view;
         private @Nullable LiveTable last;

@@ -3,7 +3,8 @@ package io.ibid.cli.terminal;
 import org.jline.utils.WCWidth;
 
 /**
- * How many cells of a terminal a string takes: two for a character of an East Asian script, none for a combining mark.
+ * Measures the width of a string in terminal cells: two for a character of an East Asian script, and none for a
+ * combining mark.
  */
 public final class CellWidth {
 

@@ -10,13 +10,14 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the launcher knows of the terminal. A JVM cannot tell cheaply which of its streams are terminals, a shell can;
- * it passes system properties. Output is UTF-8 whatever the locale, because documents are.
+ * The process's standard streams, and what the launcher knows about the terminal. A JVM cannot cheaply tell which of
+ * its streams are terminals, so the launcher's shell script passes that in system properties. Output is UTF-8 whatever
+ * the locale, because documents are.
  */
 public final class Console {
     private Console() {}
 
-    /** What cannot be written to it ends the command with an {@link OutputFailure}. */
+    /** Returns stdout. A failed write ends the command with an {@link OutputFailure}. */
     public static PrintWriter stdout() {
         return writer(new StandardOutput());
     }
@@ -25,31 +26,31 @@ public final class Console {
         return writer(new FileOutputStream(FileDescriptor.err));
     }
 
-    /** The width of the terminal that stdout is, or {@link Integer#MAX_VALUE} when it is none. */
+    /** Returns the width of the terminal at stdout, or {@link Integer#MAX_VALUE} if stdout is not a terminal. */
     public static int columns() {
         return Integer.getInteger("ibid.columns", Integer.MAX_VALUE);
     }
 
-    /** Whether stderr is a terminal, so that a line of progress may rewrite itself there. */
+    /** Returns whether stderr is a terminal, so that a line of progress can be rewritten in place. */
     public static boolean showsProgress() {
         return Boolean.getBoolean("ibid.progress") || detectsTerminal();
     }
 
-    /** Whether the user sits at a terminal that both stdin and stdout are. */
+    /** Returns whether both stdin and stdout are a terminal. */
     public static boolean isInteractive() {
         return Boolean.getBoolean("ibid.interactive") || detectsTerminal();
     }
 
     /**
-     * The launcher for Windows cannot test its streams. It selects the JDK's basic console, which exists only at a
-     * terminal.
+     * Detects a terminal on Windows, whose launcher cannot test its streams. That launcher selects the JDK's basic
+     * console, which exists only at a terminal.
      */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean detectsTerminal() {
         return Boolean.getBoolean("ibid.detectTerminal") && System.console() != null;
     }
 
-    /** Whether stdout is a terminal, and not a file or a pipe. */
+    /** Returns whether stdout is a terminal, and not a file or a pipe. */
     public static boolean printsToTerminal() {
         return columns() != Integer.MAX_VALUE || UnixFileType.DEVICE.isTypeOf(StandardOutput.PATH) || detectsTerminal();
     }
@@ -71,8 +72,8 @@ public final class Console {
     }
 
     /**
-     * A message as a terminal may show it. If its last line is a caret below a place in the line before, the caret
-     * moves with that place: messages count characters, and wide or escaped ones take several cells.
+     * Escapes a message for a terminal. If its last line is a caret that points into the previous line, the caret is
+     * realigned, because messages count characters, whereas wide or escaped characters take several cells.
      */
     public static String aligned(String sentence) {
         int caret = sentence.lastIndexOf('\n') + 1;

@@ -19,7 +19,7 @@ import org.jline.utils.InfoCmp.Capability;
 
 /**
  * A title, a body and a footer on the whole screen of a terminal, redrawn where they change and when the window is
- * resized. Closing brings back what was on the screen before. Thread-safe.
+ * resized. Closing restores the previous content of the screen. Thread-safe.
  */
 public final class FullScreen implements AutoCloseable {
     private static final int END_OF_TEXT = 3; // Ctrl-C where the terminal makes no signal of it
@@ -55,8 +55,8 @@ public final class FullScreen implements AutoCloseable {
     }
 
     /**
-     * Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does
-     * it, or JNI on Windows.
+     * Opens the process's terminal. JLine prefers foreign functions, which need no library to be unpacked at each
+     * start. If the JVM is too old for them, it uses {@code stty}, or JNI on Windows.
      */
     public static Terminal systemTerminal() throws IOException {
         // Otherwise JLine draws lines in the VT100 character set, which some UTF-8 terminals show as letters.
@@ -78,7 +78,7 @@ public final class FullScreen implements AutoCloseable {
                 && terminal.getStringCapability(Capability.cursor_address) != null;
     }
 
-    /** Waits for one key in raw mode, and returns whether it asks to stop. */
+    /** Waits for one key in raw mode, and returns whether it is a key that stops the view. */
     public static boolean readsStopKey(Terminal terminal, long timeoutMs) {
         try {
             return switch (terminal.reader().read(timeoutMs)) {
@@ -90,7 +90,7 @@ public final class FullScreen implements AutoCloseable {
         }
     }
 
-    /** The time of day, for a footer. */
+    /** Returns the time of day, for a footer. */
     public static String time() {
         return LocalTime.now(ZoneId.systemDefault())
                 .truncatedTo(ChronoUnit.SECONDS)

@@ -18,7 +18,7 @@ public enum Installation {
         this.program = program;
     }
 
-    /** What the user types to run a command. */
+    /** Returns what the user types to run a command. */
     public String program() {
         return program;
     }

@@ -4,7 +4,7 @@ import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Progress;
 import java.io.PrintWriter;
 
-/** One line on stderr that rewrites itself; nothing at all when stderr is no terminal. */
+/** One line of progress on stderr that is rewritten in place. It prints nothing if stderr is not a terminal. */
 public final class ProgressBar implements Progress {
     private static final int WIDTH = 24;
     private static final long REDRAW_MS = 100;

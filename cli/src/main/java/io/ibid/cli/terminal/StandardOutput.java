@@ -8,7 +8,8 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 
 /**
- * Fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} keeps an {@link IOException} to itself.
+ * Standard output, which fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} swallows an
+ * {@link IOException}.
  */
 final class StandardOutput extends OutputStream {
     static final Path PATH = Path.of("/dev/stdout");
@@ -25,7 +26,7 @@ final class StandardOutput extends OutputStream {
         try {
             out.write(bytes, offset, length);
         } catch (IOException unwritable) {
-            // A pipe has no other way to fail than that its reader went away.
+            // A pipe fails only when its reader has closed it.
             throw new OutputFailure(String.valueOf(unwritable.getMessage()), UnixFileType.PIPE.isTypeOf(PATH));
         }
     }
