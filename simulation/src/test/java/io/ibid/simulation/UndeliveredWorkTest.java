@@ -780,7 +780,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void a_users_stuck_work_holds_back_no_commit_of_the_turns_before_and_between_hers() {
+    void a_users_stuck_work_holds_back_no_commit_of_the_users_before_and_between_her_logins() {
         annIsOffline(READ_ONLY);
         logInOffline("ben", Shops.of("b"));
         long before = put("b/1", "of ben");
@@ -802,7 +802,7 @@ class UndeliveredWorkTest {
         annIsOffline(READ_ONLY);
         long ofAnn = put("a/1", "of ann");
         List<Long> ofBen = new ArrayList<>();
-        for (int turn = 0; turn <= Absences.COUNT_MAX; turn++) {
+        for (int visit = 0; visit <= Absences.COUNT_MAX; visit++) {
             logInOffline("ben", Shops.of("b"));
             ofBen.add(Lab.head(till));
             logInOffline("ann", READ_ONLY);

@@ -22,7 +22,7 @@ public record Attestation(
     /** Starts the signed bytes, so that no other signature of the authority can pass for an attestation. */
     private static final String DOMAIN = "ibid attestation 1";
 
-    /** The attestation of a grant, with a signature that {@link #sign} has made. */
+    /** Returns the attestation of a grant, with a signature that {@link #sign} has made. */
     public static Attestation of(Grant grant, byte[] signature) {
         return new Attestation(
                 grant.userId(),
@@ -55,7 +55,7 @@ public record Attestation(
         return wallMs >= expiresAtMs;
     }
 
-    /** The attested login without any permission, to match it against revocations. */
+    /** Returns the attested login without any permission, which is enough to match it against revocations. */
     public Grant asGrant() {
         return Grant.ofSigned(userId, Permissions.NONE, metadata, false, issuedAtMs, expiresAtMs);
     }

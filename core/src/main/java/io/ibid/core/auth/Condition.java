@@ -53,12 +53,14 @@ final class Condition {
         });
     }
 
-    /** Whether the condition is TRUE whatever the subject is. */
+    /** Returns whether the condition is TRUE for every subject. */
     boolean holdsAlways() {
         return query.isUnfiltered();
     }
 
-    /** False also if the evaluation fails or exceeds its limits. */
+    /**
+     * Returns whether the condition is TRUE for the subject. It is not if the evaluation fails or exceeds its limits.
+     */
     boolean holdsFor(Value.Struct subject) {
         return query.matches(StructRow.of(subject, query.typing()));
     }
@@ -73,12 +75,15 @@ final class Condition {
         return Parser.parseExpression(dql);
     }
 
-    /** Equal for conditions that differ only in spelling. */
+    /** Returns a string that is equal for conditions that differ only in spelling. */
     String canonicalText() {
         return query.canonicalText();
     }
 
-    /** The cause of a failure to compile, without a place in a string that the user never wrote. */
+    /**
+     * Returns the cause of a failure to compile. It omits the position, which refers to a statement that the user never
+     * wrote.
+     */
     static String causeOf(IbidException failure) {
         return failure instanceof QueryException query ? query.bareText() : String.valueOf(failure.getMessage());
     }

@@ -7,13 +7,13 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 
 /**
- * Who a peer is and what it may do, as a verified credential states it. The transport decides the grant of each link,
- * and the core enforces it. Immutable.
+ * A peer's identity and permissions, as a verified credential states them. The transport decides the grant of each
+ * link, and the core enforces it. Immutable.
  *
  * @param userId the identity service's name for the user; empty without a login
- * @param metadata what the identity service says about the user to every peer
- * @param issuedAtMs wall time of the login; 0 without a login, and such a grant cannot be revoked
- * @param expiresAtMs wall time from which the grant is void, or {@link #NEVER}
+ * @param metadata the identity service's data about the user, which every peer may see
+ * @param issuedAtMs the wall time of the login. It is 0 without a login, and such a grant cannot be revoked
+ * @param expiresAtMs the wall time from which the grant is void, or {@link #NEVER}
  * @param provider the name of the provider that accepted the login; empty for a development login, and for one that
  *     release 0.2 issued
  */
@@ -27,7 +27,7 @@ public record Grant(
         String provider) {
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** A device that needs no login, as under a shared key or in development. */
+    /** The grant of a device that needs no login, as under a shared key or in development. */
     public static final Grant UNRESTRICTED = new Grant("", Permissions.ALL, Value.Struct.EMPTY, false, 0, NEVER);
 
     public static final Grant SERVER = new Grant("", Permissions.ALL, Value.Struct.EMPTY, true, 0, NEVER);
@@ -40,7 +40,7 @@ public record Grant(
      */
     private static final String PROVIDER_FIELD = "$provider";
 
-    /** A grant without a provider. */
+    /** Creates a grant without a provider. */
     public Grant(
             String userId,
             Permissions permissions,
@@ -71,7 +71,7 @@ public record Grant(
                 : new Grant(userId, permissions, signedMetadata, isServer, issuedAtMs, expiresAtMs);
     }
 
-    /** The metadata as it is encoded and signed: with the provider. */
+    /** Returns the metadata as it is encoded and signed, which includes the provider. */
     Value.Struct signedMetadata() {
         return provider.isEmpty() ? metadata : withProviderField(metadata, Value.of(provider));
     }
@@ -88,12 +88,12 @@ public record Grant(
         return new Grant(userId, permissions, metadata, isServer, issuedAtMs, expiresAtMs, name);
     }
 
-    /** The same login without any permission, which is smaller to keep. */
+    /** Returns the same login without any permission, which takes less memory. */
     public Grant withoutPermissions() {
         return new Grant(userId, Permissions.NONE, metadata, isServer, issuedAtMs, expiresAtMs, provider);
     }
 
-    /** {@link #SERVER} or {@link #UNRESTRICTED}. */
+    /** Returns {@link #SERVER} or {@link #UNRESTRICTED}. */
     public static Grant unrestricted(boolean isServer) {
         return isServer ? SERVER : UNRESTRICTED;
     }
@@ -102,7 +102,7 @@ public record Grant(
         return wallMs >= expiresAtMs;
     }
 
-    /** The canonical bytes: equal grants have equal encodings. */
+    /** Returns the canonical bytes: equal grants have equal encodings. */
     public byte[] encode() {
         ByteWriter out = new ByteWriter().u8(VERSION).text(userId);
         Cbor.write(out, permissions.toValue());

@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IdSet implements Comparable<IdSet> {
 
-    /** The conjunction without terms. */
+    /** The set of all ids, which is the conjunction without terms. */
     public static final IdSet ALL = new IdSet(new long[0]);
 
     /** The field of the opaque terms. */
     private static final int NO_FIELD = 0;
 
-    /** Ascending; each has its field in the upper half. */
+    /** The terms in ascending order. Each has its field's hash in the upper half. */
     private final long[] terms;
 
     private IdSet(long[] terms) {
         this.terms = terms;
     }
 
-    /** The ids whose field has this value. */
+    /** Returns the ids whose field has this value. */
     static IdSet equality(String field, String value) {
         return term(hash(field) | 1, hash(value));
     }
 
-    /** The ids that satisfy a condition of which only the text can be compared. */
+    /** Returns the ids that satisfy a condition which can only be compared by its source string. */
     static IdSet opaque(String text) {
         return term(NO_FIELD, hash(text));
     }
@@ -64,7 +64,7 @@ public final class IdSet implements Comparable<IdSet> {
         Arrays.stream(terms).forEach(out::fixed64);
     }
 
-    /** What the set counts towards the limit of a summary. */
+    /** Returns how much the set counts towards the size limit of a {@link RuleSummary}. */
     int weight() {
         return Math.max(1, terms.length);
     }
@@ -79,7 +79,7 @@ public final class IdSet implements Comparable<IdSet> {
                 .toArray());
     }
 
-    /** Whether every id of the other set is known to be in this one. */
+    /** Returns whether every id of the other set is known to be in this one. */
     public boolean contains(IdSet other) {
         for (long term : terms) {
             if (Arrays.binarySearch(other.terms, term) < 0) {
@@ -89,7 +89,10 @@ public final class IdSet implements Comparable<IdSet> {
         return true;
     }
 
-    /** Whether the two are known to have no id in common, because they demand different values of one field. */
+    /**
+     * Returns whether the two sets are known to have no id in common, because they demand different values of one
+     * field.
+     */
     public boolean isDisjointFrom(IdSet other) {
         for (long term : terms) {
             for (long otherTerm : other.terms) {

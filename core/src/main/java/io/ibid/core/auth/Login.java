@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * This peer's own credential, as far as the core needs it.
  *
  * @param authorities the public keys of the certificate authorities whose revocations this peer obeys, the newest first
- * @param attestation of the grant, for peers that have no link to this one; null if its server issues none
+ * @param attestation proves the grant to peers that have no link to this one; null if the server issues none
  */
 public record Login(
         Grant grant, List<PeerKey> authorities, @Nullable Attestation attestation) {
-    /** A peer that has no credential. */
+    /** The login of a peer that has no credential. */
     public static final Login NONE = new Login(Grant.UNRESTRICTED, List.of());
 
     public Login {

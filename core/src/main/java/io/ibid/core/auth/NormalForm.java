@@ -59,7 +59,10 @@ final class NormalForm {
         return product;
     }
 
-    /** Only strings and integers have one spelling for each value. */
+    /**
+     * Returns the ids whose field equals one of the candidates. The rule stays opaque unless all are strings or
+     * integers, since only those have one spelling for each value.
+     */
     private static List<IdSet> oneOf(Expression rule, Expression field, List<Expression> candidates) {
         List<Value> values = candidates.stream()
                 .map(candidate -> candidate instanceof Expression.Literal literal ? literal.value() : Value.MISSING)
@@ -88,8 +91,8 @@ final class NormalForm {
     }
 
     /**
-     * A prefix such as {@code north/17/} fixes the part of the field up to each of its separators, and so is a
-     * conjunction of equalities.
+     * Returns the ids whose field has the prefix. A prefix such as {@code north/17/} fixes the part of the field up to
+     * each of its separators, and so is a conjunction of equalities.
      */
     private static IdSet prefix(String field, String prefix) {
         int[] ends = IntStream.rangeClosed(1, prefix.length())

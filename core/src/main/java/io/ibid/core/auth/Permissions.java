@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permissions implements DocumentAccess {
 
-    /** Reads and writes everything, and may run remote queries. */
+    /** The permissions to read and write everything, and to run remote queries. */
     public static final Permissions ALL = parse("""
             {"read": {"everything": true, "queriesByCollection": {}},
              "write": {"everything": true, "queriesByCollection": {}},
              "remoteQuery": true}
             """);
 
-    /** Allows nothing. */
+    /** The permissions that allow nothing. */
     public static final Permissions NONE = parse(Value.Struct.EMPTY);
 
     private final Value.Struct value;
@@ -47,7 +47,7 @@ public final class Permissions implements DocumentAccess {
     }
 
     /**
-     * Compiles permissions. What they omit is not allowed.
+     * Compiles permissions. An omitted permission is denied.
      *
      * @throws IbidException {@code validation/invalid}, naming the field, rule or path that is wrong
      */
@@ -60,7 +60,7 @@ public final class Permissions implements DocumentAccess {
         return new Permissions(value);
     }
 
-    /** As {@link #parse(Value.Struct)}, from JSON text. */
+    /** Compiles permissions from JSON, as {@link #parse(Value.Struct)} does. */
     public static Permissions parse(String json) {
         return parse(object(Json.parse(json), "the JSON text"));
     }
@@ -98,7 +98,7 @@ public final class Permissions implements DocumentAccess {
         return new IbidException(ErrorCode.VALIDATION, "invalid permissions: " + cause);
     }
 
-    /** What {@link #parse} was given. */
+    /** Returns the value that {@link #parse} was given. */
     public Value.Struct toValue() {
         return value;
     }
@@ -126,7 +126,7 @@ public final class Permissions implements DocumentAccess {
         return read.coversAll(collection);
     }
 
-    /** False if no document of the collection can be read. */
+    /** Returns false if no document of the collection can be read. */
     @Override
     public boolean mayReadSome(String collection) {
         return read.coversSome(collection);
@@ -137,7 +137,10 @@ public final class Permissions implements DocumentAccess {
         return read.coversEverything();
     }
 
-    /** The excerpt of the log belongs to the diagnostics of a device. */
+    /**
+     * Hides the row {@code recent_errors} without {@code remoteQuery}, because that excerpt of the log belongs to a
+     * device's diagnostics.
+     */
     @Override
     public boolean mayReadSystemRow(String name, Value.Struct row) {
         return remoteQuery || !name.equals("system_info") || !row.get("key").equals(Value.of("recent_errors"));
@@ -147,12 +150,12 @@ public final class Permissions implements DocumentAccess {
         return write.coversEverything();
     }
 
-    /** Whether some document may not be read or not be written. */
+    /** Returns whether some document may not be read or not be written. */
     public boolean isRestricted() {
         return !readsEverything() || !writesEverything();
     }
 
-    /** Whether the holder may run statements on devices through a server. */
+    /** Returns whether the holder may run statements on devices through a server. */
     public boolean remoteQuery() {
         return remoteQuery;
     }

@@ -48,7 +48,7 @@ public final class Revocation {
 
     /** Finds a revocation of a login. */
     public interface Lookup {
-        /** Null if there is none. */
+        /** Returns a revocation of the device's grant, or null if there is none. */
         @Nullable
         Revocation find(PeerKey device, Grant grant);
     }
@@ -124,7 +124,10 @@ public final class Revocation {
         return new Revocation(WRAPPER_FILTER, wrapped, reason, createdAtMs, signer);
     }
 
-    /** False also for an invalid filter, which the constructor reports. */
+    /**
+     * Returns whether the filter reads only the two fields that release 0.2 knows. Returns false for an invalid filter,
+     * which the constructor then reports.
+     */
     private static boolean readsOnlyUser(String filter, Value.Struct args) {
         try {
             var unused = new Condition(filter, args, List.of(USER, METADATA));
@@ -154,7 +157,7 @@ public final class Revocation {
         return new ByteWriter().bytes(signed).bytes(signature).toByteArray();
     }
 
-    /** The same revocation, with the same id, under another authority's signature. */
+    /** Returns the same revocation, with the same id, under another authority's signature. */
     public Revocation signedBy(UnaryOperator<byte[]> signer) {
         return decode(new ByteWriter()
                 .bytes(signed)
@@ -166,7 +169,7 @@ public final class Revocation {
         return signatures.isSigned(authority, signed, signature);
     }
 
-    /** Whether this revokes the device's grant. Servers, and peers that needed no login, are never revoked. */
+    /** Returns whether this revokes the device's grant. Servers, and peers that needed no login, are never revoked. */
     public boolean matches(PeerKey device, Grant grant) {
         return !grant.isServer()
                 && grant.issuedAtMs() > 0
@@ -174,7 +177,7 @@ public final class Revocation {
                 && selects(device, grant);
     }
 
-    /** Whether the filter holds for the login, whenever that was issued. */
+    /** Returns whether the filter holds for the login, regardless of when the login was issued. */
     public boolean selects(PeerKey device, Grant grant) {
         return condition.holdsFor(Value.Struct.builder()
                 .put(METADATA, grant.metadata())
@@ -185,19 +188,19 @@ public final class Revocation {
     }
 
     /**
-     * Whether the filter or its args spell out the device's key. So {@code peerKey != :kept} does not bar all other
-     * devices for ever.
+     * Returns whether the filter or its args spell out the device's key. Only such a device is barred for ever, and not
+     * every device that a filter like {@code peerKey != :kept} selects.
      */
     public boolean names(PeerKey device) {
         return isWrapped && (filter + Json.write(args)).contains(device.toString());
     }
 
-    /** Whether peers of release 0.2 pass this on without obeying it. */
+    /** Returns whether peers of release 0.2 pass this revocation on without obeying it. */
     public boolean isWrapped() {
         return isWrapped;
     }
 
-    /** A hash of the content, in hex. */
+    /** Returns a hash of the signed bytes, in hex. */
     public String id() {
         return id;
     }
@@ -218,12 +221,12 @@ public final class Revocation {
         return createdAtMs;
     }
 
-    /** {@code {_id, args, createdAt, filter, reason}}, for listings. */
+    /** Returns {@code {_id, args, createdAt, filter, reason}}, for listings. */
     public Value.Struct toValue() {
         return describe().build();
     }
 
-    /** The fields of {@link #toValue}. */
+    /** Returns a builder with the fields of {@link #toValue}. */
     public Value.Struct.Builder describe() {
         return Value.Struct.builder()
                 .put("_id", Value.of(id))

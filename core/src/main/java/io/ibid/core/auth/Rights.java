@@ -5,8 +5,8 @@ import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a login may read and write, as hashes that are small enough for a presence record. They tell which paths of the
- * mesh can carry which documents, and never decide what a link carries. Immutable.
+ * A login's read and write permissions, as hashes that are small enough for a presence record. They show which paths of
+ * the mesh can carry which documents, but never decide what a link carries. Immutable.
  */
 public record Rights(RuleSummary read, RuleSummary write) {
 
@@ -20,7 +20,7 @@ public record Rights(RuleSummary read, RuleSummary write) {
                 : ALL;
     }
 
-    /** Null for an unrestricted peer without a login, of which presence need say nothing. */
+    /** Returns the rights that presence announces for a grant; null for an unrestricted peer without a login. */
     public static @Nullable Rights ofLogin(Grant grant) {
         return grant.issuedAtMs() == 0 && !grant.permissions().isRestricted() ? null : of(grant.permissions());
     }
@@ -36,7 +36,7 @@ public record Rights(RuleSummary read, RuleSummary write) {
         write.write(out);
     }
 
-    /** Whether the holder may both receive these documents and hand them over. */
+    /** Returns whether the holder may both receive these documents and send them on. */
     public boolean mayRelay(int collection, IdSet ids) {
         return read.covers(collection, ids) && write.covers(collection, ids);
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * The documents that {@link Rules} cover, as hashes and in bounded size. Immutable.
  *
- * @param byCollection by the hash of a collection's name: the sets of whose union the covered ids consist, ascending
+ * @param byCollection maps the hash of a collection's name to sets in ascending order, whose union is the covered ids
  */
 public record RuleSummary(SortedMap<Integer, List<IdSet>> byCollection) {
 
@@ -30,10 +30,10 @@ public record RuleSummary(SortedMap<Integer, List<IdSet>> byCollection) {
     }
 
     /**
-     * The rules of a collection that do not fit become one opaque term, and so do all collections for which no space is
-     * left. Equal logins still have equal summaries then.
+     * Summarizes rules. If a collection's rules do not fit, they become one opaque term, and all collections for which
+     * no space is left share another. Equal logins still have equal summaries then.
      *
-     * @param permissions of which the rules are a half
+     * @param permissions the permissions whose read or write half the rules are
      */
     static RuleSummary of(Rules rules, Permissions permissions) {
         if (rules.coversEverything()) {
@@ -96,13 +96,13 @@ public record RuleSummary(SortedMap<Integer, List<IdSet>> byCollection) {
         });
     }
 
-    /** The covered ids of a collection, which the hash of its name identifies. */
+    /** Returns the covered ids of the collection whose name has this hash. */
     public List<IdSet> of(int collection) {
         List<IdSet> sets = byCollection.get(collection);
         return sets != null ? sets : byCollection.getOrDefault(OTHERS, List.of());
     }
 
-    /** Whether all of these ids are known to be covered. */
+    /** Returns whether all of these ids are known to be covered. */
     public boolean covers(int collection, IdSet ids) {
         for (IdSet covered : of(collection)) {
             if (covered.contains(ids)) {

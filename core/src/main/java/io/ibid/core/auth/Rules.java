@@ -28,7 +28,9 @@ public final class Rules {
     private final boolean everything;
     private final SortedMap<String, Entry> byCollection;
 
-    /** The rules of one collection, at least one. A document needs to satisfy only one of them. */
+    /**
+     * The rules of one collection, of which there is at least one. A document is covered if it satisfies any of them.
+     */
     private record Entry(List<Condition> conditions, boolean coversAll, long tag) {
         static Entry of(List<Condition> conditions) {
             ByteWriter texts = new ByteWriter();
@@ -42,7 +44,7 @@ public final class Rules {
     enum Language {
         LEGACY,
         DQL,
-        /** The legacy language if the rule parses in it, otherwise DQL. */
+        /** A rule is read in the legacy language if it parses there, and otherwise as DQL. */
         EITHER;
 
         static Language of(Value qlVersion, String path, Language unstated) {
@@ -106,7 +108,7 @@ public final class Rules {
         }
     }
 
-    /** The collections that have rules, ascending. */
+    /** Returns the collections that have rules, in ascending order. */
     Set<String> collections() {
         return byCollection.keySet();
     }
@@ -116,17 +118,17 @@ public final class Rules {
         return entry == null ? List.of() : entry.conditions();
     }
 
-    /** Whether every document of every collection is covered. */
+    /** Returns whether every document of every collection is covered. */
     public boolean coversEverything() {
         return everything;
     }
 
-    /** Whether there is no rule for any collection. */
+    /** Returns whether no collection has a rule. */
     public boolean coversNothing() {
         return !everything && byCollection.isEmpty();
     }
 
-    /** Whether a rule holds for the id. A rule that fails to evaluate does not hold. */
+    /** Returns whether a rule holds for the id. A rule that fails to evaluate does not hold. */
     public boolean covers(String collection, DocumentId id) {
         if (everything) {
             return true;
@@ -145,9 +147,9 @@ public final class Rules {
     }
 
     /**
-     * Criteria of which each covered id of the collection meets one. Null if a rule has none.
+     * Returns criteria such that each covered id of the collection meets at least one; null if a rule has no criteria.
      *
-     * @param index chooses among the alternatives of a rule
+     * @param index chooses among the alternative criteria of a rule
      */
     public @Nullable List<Criterion> criteria(String collection, PredicateIndex<?> index) {
         if (coversAll(collection)) {
@@ -169,14 +171,14 @@ public final class Rules {
         return everything || (entry != null && entry.coversAll());
     }
 
-    /** False if no document of the collection can be covered. */
+    /** Returns false if no document of the collection can be covered. */
     public boolean coversSome(String collection) {
         return everything || byCollection.containsKey(collection);
     }
 
     /**
-     * Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger
-     * hash.
+     * Returns a number that identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if they
+     * cover none, and otherwise a larger hash.
      */
     public long tag(String collection) {
         Entry entry = byCollection.get(collection);

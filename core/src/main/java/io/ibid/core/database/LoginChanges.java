@@ -27,8 +27,8 @@ import org.slf4j.Logger;
  * the store still shows the former user's work, no session is admitted, since it would send that work under the new
  * user's rights.
  *
- * <p>A login takes effect when the store shows nothing that it may not see. If the storage rejects a step before that,
- * the caller gets the failure, and the login takes effect with a later retry. Loop only.
+ * <p>A login takes effect when the store shows nothing that the login may not see. If the storage rejects a step before
+ * that, the caller gets the failure, and the login takes effect with a later retry. Loop only.
  */
 final class LoginChanges {
     private static final Logger log = Logs.of(LoginChanges.class);
@@ -42,13 +42,16 @@ final class LoginChanges {
     private final boolean isServer;
     private final boolean evictsForbidden;
 
-    /** The first one is being applied. A renewal adds none. */
+    /**
+     * The logins and logouts that are not applied yet; the first one is being applied. A renewal with the same rights
+     * adds none.
+     */
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
     /** The callers whose logins have not taken effect yet. */
     private final List<Caller> waiting = new ArrayList<>();
 
-    /** Set while the first login waits for its retry. */
+    /** Set while the head of the queue waits for its retry. */
     private Timers.@Nullable Timer retryTimer;
 
     private @Nullable Rights newest;
@@ -96,14 +99,20 @@ final class LoginChanges {
         retryNow();
     }
 
-    /** A salvage may have brought back an earlier user, or documents that the login may not read. */
+    /**
+     * Applies the newest login again, because a salvage may have brought back an earlier user, or documents that the
+     * login may not read.
+     */
     void reapply() {
         if (newest != null && queue.isEmpty()) {
             enqueue(newest);
         }
     }
 
-    /** A login that precedes the sync scopes may have hidden documents of a collection that stays on the device. */
+    /**
+     * Applies the newest login again. If it preceded the sync scopes, it may have hidden documents of a collection that
+     * stays on the device.
+     */
     private void showLocalCollections() {
         if (newest != null && queue.size() <= 1) {
             enqueue(newest);
@@ -126,7 +135,7 @@ final class LoginChanges {
                     .filter(id -> id != null && (present == null || !id.equals(present.id())))
                     .distinct()
                     .count();
-            // The first user takes over what the store holds.
+            // A store's first user inherits its documents, so that login is no change of user.
             mayHaveLostChange = LoginTable.lostChange(now.image()) != null;
             deliveries.setChangingUser(users > (present == null ? 1 : 0) || (mayHaveLostChange && !queue.isEmpty()));
         } catch (IbidException unreadable) {
@@ -178,16 +187,19 @@ final class LoginChanges {
                 log.info("Evicted {} documents that this device is no longer permitted to hold", sweep.evicted());
             }
             Runnable end = () -> submit(sweep::end, ended -> restore(login.restore()));
-            if (sweep.mayLeaveContents()) {
-                trimming.dropForbidden(unlessFailed(() -> discardContents(end)));
+            if (sweep.mayLeaveBlobs()) {
+                trimming.dropForbidden(unlessFailed(() -> discardBlobs(end)));
             } else {
                 end.run();
             }
         });
     }
 
-    /** The store does not know which documents these contents had, so any of them may be forbidden. */
-    private void discardContents(Runnable next) {
+    /**
+     * Deletes all blobs that no document refers to. The store does not know which documents they belonged to, so any of
+     * them may be forbidden.
+     */
+    private void discardBlobs(Runnable next) {
         database.attachments().discardUnreferenced(unlessFailed(next));
     }
 
@@ -202,14 +214,17 @@ final class LoginChanges {
     }
 
     /**
-     * A later login sweeps by its own rules. Sessions already follow those, and would bring back whatever an earlier
-     * sweep evicts.
+     * Returns whether a later login is queued, which sweeps by its own rules. Sessions already follow those rules, and
+     * would bring back the documents that an earlier sweep evicts.
      */
     private boolean isSuperseded(Rights rights) {
         return newest != null && newest.userId() != null && !newest.equals(rights);
     }
 
-    /** Only the newest login restores. Otherwise the restored work could get commits that count as the next user's. */
+    /**
+     * Shows the user's hidden documents again, but only for the newest login. Otherwise the restored work could get
+     * commits that count as the next user's.
+     */
     private void restore(LoginDecision.Restore restore) {
         if (queue.size() > 1) {
             finish();
@@ -292,7 +307,10 @@ final class LoginChanges {
         }
     }
 
-    /** Only the newest caller keeps waiting, so renewals on a full disk do not pile up. */
+    /**
+     * Reports the failure to all callers. Only the newest keeps waiting, so that renewals on a full disk do not pile
+     * up.
+     */
     private void failWaiting(IbidException failure) {
         List<Caller> failed = List.copyOf(waiting);
         waiting.subList(0, Math.max(0, waiting.size() - 1)).clear();

@@ -39,7 +39,7 @@ final class RevocationPeer implements SideChannel.Handler {
     private final Deque<Revocation> unsent = new ArrayDeque<>(0);
     private Phase phase = Phase.AWAITING_DIGEST;
 
-    /** Encodings that wait for their check, or are being checked. */
+    /** The received revocations whose signatures are not verified yet. */
     private final List<byte[]> unverified = new ArrayList<>();
 
     private long unverifiedBytes;
@@ -73,8 +73,8 @@ final class RevocationPeer implements SideChannel.Handler {
         if (phase != Phase.AWAITING_DIGEST) {
             throw new MalformedException("a second DIGEST");
         }
-        // If our set has changed since our DIGEST, the two sides may judge differently. Each change was sent, so
-        // nothing is missed.
+        // If our set has changed since our DIGEST, only one side may see a difference. Each change was sent, so no
+        // revocation is missed.
         phase = Phase.AWAITING_IDS;
         if (!Arrays.equals(theirs, revocations.digest())) {
             send(IDS, revocations.ids());

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The revocations that this peer knows. The set only grows, so two peers agree once each has sent what the other lacks.
- * A revocation takes effect as soon as it is added, and is then stored and passed on. Loop only, unless a method says
- * otherwise.
+ * The revocations that this peer knows. The set only grows, so two peers agree once each has sent the revocations that
+ * the other lacks. A revocation takes effect as soon as it is added, and is then stored and passed on. Loop only,
+ * unless a method says otherwise.
  */
 public final class Revocations implements SideChannel, SystemCollection {
     private static final Logger log = Logs.of(Revocations.class);
@@ -53,10 +53,10 @@ public final class Revocations implements SideChannel, SystemCollection {
     private long bytes;
     private volatile boolean isEnforced = true;
 
-    /** Null except on a server that has retired an authority. */
+    /** Signs revocations again. Null except on a server that has retired an authority. */
     private volatile @Nullable UnaryOperator<byte[]> signer;
 
-    /** Null after a change, until it is needed. */
+    /** The cached digest; null after a change, until it is needed. */
     private byte @Nullable [] digest;
 
     /**
@@ -79,14 +79,12 @@ public final class Revocations implements SideChannel, SystemCollection {
         }
     }
 
-    /**
-     * From now on this server passes added revocations on under this signature, whichever authority has signed them.
-     */
+    /** Makes this server pass later revocations on under this signature, whichever authority has signed them. */
     public void setSigner(UnaryOperator<byte[]> next) {
         signer = next;
     }
 
-    /** Any thread. Gives the revocations that were added before {@link #setSigner} its signature, in memory. */
+    /** Signs the revocations that were added before {@link #setSigner} again, in memory only. Any thread. */
     public void signAgain() {
         byId.replaceAll((id, revocation) -> withOwnSignature(revocation));
     }
@@ -105,12 +103,15 @@ public final class Revocations implements SideChannel, SystemCollection {
         }
     }
 
-    /** Any thread. Returns a revocation of the grant; null if there is none, or if revocations are not enforced. */
+    /** Returns a revocation of the grant; null if there is none, or if revocations are not enforced. Any thread. */
     public @Nullable Revocation find(PeerKey device, Grant grant) {
         return findAmong(byId.values(), device, grant);
     }
 
-    /** Any thread. Grows whenever {@link #find} may give a new result, so that a caller can cache one. */
+    /**
+     * Returns a number that grows whenever {@link #find} may give a new result, so that a caller can cache results. Any
+     * thread.
+     */
     public long version() {
         return version.get();
     }
@@ -129,7 +130,7 @@ public final class Revocations implements SideChannel, SystemCollection {
                 : null;
     }
 
-    /** Any thread. Oldest first. */
+    /** Returns all revocations, the oldest first. Any thread. */
     public List<Revocation> list() {
         return byId.values().stream()
                 .sorted(Comparator.comparingLong(Revocation::createdAtMs))
@@ -147,7 +148,8 @@ public final class Revocations implements SideChannel, SystemCollection {
     }
 
     /**
-     * Any thread. The encodings that the response to a login carries: the newest revocations first, as many as fit.
+     * Returns the encodings that the response to a login carries: the newest revocations first, as many as fit. Any
+     * thread.
      *
      * @param bytesMax the size that the device has asked for
      */
@@ -169,7 +171,7 @@ public final class Revocations implements SideChannel, SystemCollection {
      * Adds the revocations that a login has brought, before that login applies.
      *
      * @param authority the authority of the new login
-     * @param done called once those that the authority has signed are in effect, and their write has ended
+     * @param done called once the revocations that the authority has signed are in effect, and their write has ended
      */
     public void addFromLogin(List<byte[]> encodings, PeerKey authority, Runnable done) {
         List<Revocation> genuine = new ArrayList<>();
@@ -255,12 +257,12 @@ public final class Revocations implements SideChannel, SystemCollection {
         peers.remove(peer);
     }
 
-    /** In the order of their ids. */
+    /** Returns all revocations in the order of their ids. */
     Collection<Revocation> all() {
         return byId.values();
     }
 
-    /** The SHA-256 of all ids. */
+    /** Returns the SHA-256 of all ids. */
     byte[] digest() {
         if (digest == null) {
             digest = Sha256.digest().digest(ids());
@@ -268,12 +270,15 @@ public final class Revocations implements SideChannel, SystemCollection {
         return digest;
     }
 
-    /** Any thread. The {@link #digest} in hex, by which a device tells its server at a login that it lacks nothing. */
+    /**
+     * Returns the {@link #digest} in hex. A device sends it with a login, so that a server with the same revocations
+     * sends none. Any thread.
+     */
     public String digestText() {
         return Hex.format(Sha256.digest().digest(ids()));
     }
 
-    /** All ids in ascending order, as bytes. */
+    /** Returns all ids in ascending order, as bytes. */
     byte[] ids() {
         return Hex.parse(String.join("", byId.keySet()));
     }
@@ -298,7 +303,10 @@ public final class Revocations implements SideChannel, SystemCollection {
         });
     }
 
-    /** Throws only after it has checked all: an honest peer may still hold the revocations of its former authority. */
+    /**
+     * Collects the new revocations that a trusted authority has signed. Throws only after it has checked all, because
+     * an honest peer may still hold the revocations of its former authority.
+     */
     private void collectGenuine(List<byte[]> encodings, List<PeerKey> trusted, List<Revocation> genuine) {
         IbidException invalid = null;
         for (byte[] encoded : encodings) {

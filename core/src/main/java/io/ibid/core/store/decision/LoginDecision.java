@@ -28,15 +28,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that bring a device's store in line with a login, in the order in which they run. Each compares the login
- * with the {@link LoginTable} and records its result in the same change, so the next login finishes what a crash has
- * interrupted. None discards undelivered work, whatever {@code evict_unsynced_documents_max} says. See
+ * The steps that bring a device's store in line with a login, in the order in which they run. Each step compares the
+ * login with the {@link LoginTable} and records its result in the same change, so the next login finishes a step that a
+ * crash has interrupted. No step discards undelivered work, regardless of {@code evict_unsynced_documents_max}. See
  * docs/reference/permissions.md.
  *
  * <p>The steps run under the write lock.
  */
 public final class LoginDecision {
-    /** One step of a sweep reads at most so many entries for each document that it may evict. */
+    /** One step of a sweep reads at most this many entries for each document that it may evict. */
     private static final int ENTRIES_PER_EVICTION = 50;
 
     private final String userId;
@@ -50,9 +50,9 @@ public final class LoginDecision {
     }
 
     /**
-     * What is written from now on belongs to the next user who logs in.
+     * Records a logout. Later writes belong to the next user who logs in.
      *
-     * @param lastCommitMax later commits belong to that user too
+     * @param lastCommitMax the commits after this one belong to the next user too
      */
     public static Change logOut(Head head, long lastCommitMax) {
         long leftAt = Math.min(lastCommitMax, head.commitId());
@@ -74,13 +74,13 @@ public final class LoginDecision {
     // ---- 1. the user
 
     /**
-     * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one
-     * in the same commit. If a salvage has lost the users, the former user counts as another one whoever logs in, so
-     * that work is delivered but never shown.
+     * Records the user and the read rules. If another user has logged in last, the same commit hides all of that user's
+     * undelivered work. If a salvage has lost the users, every login counts as a change of user, so the earlier work is
+     * delivered but never shown.
      *
-     * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that
-     *     user's own
-     * @param lastCommitMax later commits belong to this login's user
+     * @param hasSynced whether the store knows a remote peer. If it knows none, all its documents belong to its first
+     *     user
+     * @param lastCommitMax the commits after this one belong to this login's user
      */
     public Change switchUser(Head head, boolean hasSynced, long lastCommitMax) {
         Image image = head.image();
@@ -134,8 +134,10 @@ public final class LoginDecision {
     }
 
     /**
+     * Hides the former user's work, and makes this login's user the present one.
+     *
      * @param leftAt the former user's last commit
-     * @param loggedOutAt that of this login's user
+     * @param loggedOutAt the last commit of this login's user, or {@link LoginTable#LOGGED_IN}
      */
     private Change changeUser(Head head, User former, long leftAt, long loggedOutAt, List<SidePut> puts) {
         Image image = head.image();
@@ -149,14 +151,15 @@ public final class LoginDecision {
         Absences absences =
                 new RetainedDocuments(image).hasCopies(number) ? Absences.of(image, number) : Absences.ALWAYS;
         puts.add(absences.returning(leftAt).put(number));
-        // Under equal rules too, the former user's documents that nobody may read must go.
+        // A sweep is needed even under equal rules, because the former user may have written documents that these rules
+        // do not let anybody read.
         puts.add(rulesSince(head.commitId()));
         puts.forEach(transaction::put);
-        // Always a commit, so that the next user's statements never return the commit id of the former one.
+        // The change is always a commit, so that the next user's statements never return a commit id of the former one.
         return transaction.sealAsCommit();
     }
 
-    /** Whether this login may see all that the store shows, even if none of its steps has run. */
+    /** Returns whether this login may see all that the store shows, even if none of its steps has run. */
     public boolean hidesNothing(Image image) {
         User former = LoginTable.present(image);
         ReadRules rules = LoginTable.readRules(image);
@@ -191,7 +194,7 @@ public final class LoginDecision {
         });
     }
 
-    /** The number of a returning user, or else a free one. Removes the other users who have no copy left. */
+    /** Returns the number of a returning user, or else a free number. Removes the other users who have no copy left. */
     private int chooseNumber(Image image, User former, List<SidePut> puts) {
         RetainedDocuments retained = new RetainedDocuments(image);
         SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
@@ -225,42 +228,46 @@ public final class LoginDecision {
     }
 
     /**
-     * Evicts the documents that the login may not read, some at each step. Read its results after a step is decided.
+     * Evicts the documents that the login may not read, some at each step. The getters are valid after a step is
+     * decided.
      */
     public final class Sweep {
 
         private @Nullable ChangeEntry position;
         private long evicted;
         private boolean isAtEnd;
-        private boolean mayLeaveContents;
+        private boolean mayLeaveBlobs;
 
         private Sweep() {}
 
-        /** Whether the last step has ended the scan. */
+        /** Returns whether the last step has ended the scan. */
         public boolean isAtEnd() {
             return isAtEnd;
         }
 
-        /** How many documents the steps have evicted. */
+        /** Returns how many documents the steps have evicted. */
         public long evicted() {
             return evicted;
         }
 
-        /** Whether contents of forbidden documents may be left, also of those that were evicted before this login. */
-        public boolean mayLeaveContents() {
-            return mayLeaveContents;
+        /**
+         * Returns whether blobs of forbidden documents may be left, also of documents that were evicted before this
+         * login.
+         */
+        public boolean mayLeaveBlobs() {
+            return mayLeaveBlobs;
         }
 
         public Change step(Head head) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
-            mayLeaveContents = !rules.isSwept() && rules.since() > 0;
+            mayLeaveBlobs = !rules.isSwept() && rules.since() > 0;
             Transaction transaction = transaction(head);
             isAtEnd = rules.isSwept() || evictNext(head, transaction, rules.since());
             return transaction.seal();
         }
 
         /**
-         * Records a complete sweep. The caller deletes the contents first, so that after a crash the next login deletes
+         * Records a complete sweep. The caller deletes the blobs first, so that after a crash the next login deletes
          * them again.
          */
         public Change end(Head head) {
@@ -297,7 +304,9 @@ public final class LoginDecision {
         }
 
         /**
-         * What the user has written under the present rules reveals nothing, and a local collection has no other home.
+         * Returns whether a document stays visible. Besides the readable ones, two kinds stay: those that the user has
+         * written under the present rules, which reveal nothing, and those of a local collection, which exist nowhere
+         * else.
          */
         private boolean mayStay(ChangeEntry entry, long since) {
             DocumentKey key = entry.key();

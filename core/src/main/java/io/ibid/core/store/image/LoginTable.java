@@ -24,7 +24,7 @@ public final class LoginTable {
     private static final String PRESENT = "user";
     private static final String LOST_CHANGE = "lost change to";
     private static final String USERS_LOST = "users lost at";
-    private static final String TURN = "user since";
+    private static final String PRESENT_SINCE = "user since";
 
     private static final String FORMER_RIGHTS = "former rights";
     private static final String RIGHTS_CHANGED = "rights since";
@@ -125,11 +125,13 @@ public final class LoginTable {
 
     /** Returns the last commit of the users before the present one; 0 if there were none. */
     public static long presentSince(Image image) {
-        return LocalStateTable.get(image.snapshot(), LOGIN, TURN) instanceof Value.Int(long commit) ? commit : 0;
+        return LocalStateTable.get(image.snapshot(), LOGIN, PRESENT_SINCE) instanceof Value.Int(long commit)
+                ? commit
+                : 0;
     }
 
     public static SidePut presentSince(long commit) {
-        return LocalStateTable.put(LOGIN, TURN, Value.of(commit));
+        return LocalStateTable.put(LOGIN, PRESENT_SINCE, Value.of(commit));
     }
 
     /**
