@@ -21,18 +21,20 @@
   </scm>
 
   <modules>
-    <module>testkit</module>
-    <module>backport</module>
-    <module>core</module>
-    <module>lite</module>
-    <module>peer</module>
-    <module>simulation</module>
-    <module>server</module>
-    <module>testbed</module>
-    <module>bluez</module>
-    <module>cluster</module>
-    <module>transfer</module>
-    <module>bench</module>
+    <module>dev/testkit</module>
+    <module>dev/backport</module>
+    <module>engine/core</module>
+    <module>engine/runtime</module>
+    <module>hosts/jvm</module>
+    <module>sdks/java</module>
+    <module>sdks/java-rocksdb</module>
+    <module>dev/simulation</module>
+    <module>server/http</module>
+    <module>dev/testbed</module>
+    <module>hosts/bluez</module>
+    <module>server/cluster</module>
+    <module>server/transfer</module>
+    <module>dev/bench</module>
     <module>cli</module>
   </modules>
 
@@ -131,6 +133,8 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><version>${project.version}</version></dependency>
@@ -316,7 +320,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>web</module><module>examples</module><module>examples/android-tests</module><module>distribution</module><module>acceptance</module></modules>
+      <modules><module>.mvn/format</module><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>hosts/wasm</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -366,12 +370,12 @@
     <profile>
       <!-- ./ibid package -->
       <id>archive</id>
-      <modules><module>distribution</module></modules>
+      <modules><module>dev/distribution</module></modules>
     </profile>
     <profile>
       <!-- ./ibid install -->
       <id>libraries</id>
-      <modules><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>rocksdb</module></modules>
+      <modules><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/java-rocksdb/platforms</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -457,7 +461,7 @@
       <activation><property><name>ibid.quick</name></property></activation>
       <properties>
         <ibid.tags.excluded>long | slow</ibid.tags.excluded>
-        <!-- A new commit id in lite's jar would make every later module compile again. -->
+        <!-- A new commit id in the runtime's jar would make every later module compile again. -->
         <maven.gitcommitid.skip>true</maven.gitcommitid.skip>
       </properties>
     </profile>
@@ -469,7 +473,7 @@
     <profile>
       <!-- ./ibid package builds the Wasm of the npm package with this. -->
       <id>npm</id>
-      <modules><module>web</module></modules>
+      <modules><module>hosts/wasm</module></modules>
     </profile>
   </profiles>
 </project>

@@ -22,11 +22,11 @@
         <configuration>
           <baseDir>${maven.multiModuleProjectDirectory}</baseDir>
           <java>
-            <includes><include>*/src/**/*.java</include><include>examples/**/*.java</include></includes>
+            <includes><include>cli/src/**/*.java</include><include>*/*/src/**/*.java</include><include>examples/**/*.java</include></includes>
             <palantirJavaFormat><version>${palantir}</version></palantirJavaFormat>
           </java>
           <kotlin>
-            <includes><include>*/src/**/*.kt</include><include>examples/**/*.kt</include><include>examples/**/*.kts</include></includes>
+            <includes><include>sdks/*/src/**/*.kt</include><include>examples/**/*.kt</include><include>examples/**/*.kts</include></includes>
             <excludes><exclude>**/target/**</exclude><exclude>**/build/**</exclude></excludes>
             <ktlint>
               <version>${ktlint}</version>

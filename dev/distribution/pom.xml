@@ -5,6 +5,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-distribution</artifactId>
   <name>Ibid distribution</name>
@@ -50,7 +51,7 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument><argument>src/build/CopyManual.java</argument>
-                <argument>..</argument><argument>${project.build.directory}/manual</argument>
+                <argument>../..</argument><argument>${project.build.directory}/manual</argument>
               </arguments>
             </configuration>
           </execution>

@@ -84,7 +84,7 @@
           <systemPropertyVariables>
             <ibid.build>${project.build.directory}</ibid.build>
             <!-- The module android prepares this folder. -->
-            <ibid.robolectric>${project.basedir}/../../android/${ibid.target}/robolectric</ibid.robolectric>
+            <ibid.robolectric>${project.basedir}/../../sdks/android/${ibid.target}/robolectric</ibid.robolectric>
           </systemPropertyVariables>
         </configuration>
       </plugin>

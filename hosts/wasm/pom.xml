@@ -5,6 +5,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-web</artifactId>
   <name>Ibid web</name>
@@ -23,7 +24,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm}</version></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso</artifactId><version>${teavm}</version></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-core</artifactId><version>${teavm}</version></dependency>

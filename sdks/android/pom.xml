@@ -7,6 +7,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-android</artifactId>
   <name>Ibid android</name>
@@ -223,7 +224,7 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs/guide</classesDirectory>
+                  <classesDirectory>${maven.multiModuleProjectDirectory}/docs/guide</classesDirectory>
                   <includes><include>android.md</include></includes>
                 </configuration>
               </execution>

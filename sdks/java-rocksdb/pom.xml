@@ -5,29 +5,20 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-peer</artifactId>
   <name>Ibid peer</name>
   <description>Ibid's Java SDK with RocksDB: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
 
-  <properties>
-    <!-- Many of these tests wait for time limits to pass. -->
-    <ibid.test.jvms>3</ibid.test.jvms>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.conscrypt</groupId><artifactId>conscrypt-openjdk-uber</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit}</version><scope>test</scope></dependency>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -52,23 +43,19 @@
               <arguments>
                 <argument>jdk-only</argument>
                 <argument>${project.build.outputDirectory}</argument>
-                <argument>${project.basedir}/../core/${ibid.target}/classes</argument>
-                <argument>${project.basedir}/../lite/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/core/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/runtime/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/hosts/jvm/${ibid.target}/classes</argument>
               </arguments>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- In a checkout that has built an earlier release, target holds this file of ibid-lite, which would split a package. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><excludes><exclude>io/ibid/peer/release.properties</exclude></excludes></configuration>
-      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- The API of this artifact is that of ibid-lite. -->
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration><sourcepath>${project.basedir}/../lite/src/main/java</sourcepath></configuration>
+        <configuration><sourcepath>${project.basedir}/../java/src/main/java</sourcepath></configuration>
       </plugin>
       <!-- ArchiveTest compares `ibid classpath` with this list. -->
       <plugin>

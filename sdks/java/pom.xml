@@ -5,17 +5,26 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-lite</artifactId>
   <name>Ibid lite</name>
   <description>Ibid's Java SDK without native code: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
 
+  <properties>
+    <!-- Many of these tests wait for time limits to pass. -->
+    <ibid.test.jvms>3</ibid.test.jvms>
+  </properties>
+
   <dependencies>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
-    <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->
     <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -39,7 +48,9 @@
               <arguments>
                 <argument>android</argument>
                 <argument>${project.build.outputDirectory}</argument>
-                <argument>${project.basedir}/../core/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/core/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/runtime/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/hosts/jvm/${ibid.target}/classes</argument>
               </arguments>
             </configuration>
           </execution>
@@ -57,25 +68,6 @@
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-Xdoclint/package:io.ibid,io.ibid.legacy,io.ibid.serialization,io.ibid.transports</arg>
               </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Which commit this is, for system:system_info. -->
-      <plugin>
-        <groupId>io.github.git-commit-id</groupId>
-        <artifactId>git-commit-id-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <goals><goal>revision</goal></goals>
-            <configuration>
-              <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/peer/release.properties</generateGitPropertiesFilename>
-              <includeOnlyProperties><includeOnlyProperty>^git.commit.id$</includeOnlyProperty></includeOnlyProperties>
-              <commitIdGenerationMode>flat</commitIdGenerationMode>
-              <failOnNoGitDirectory>false</failOnNoGitDirectory>
-              <useNativeGit>false</useNativeGit>
             </configuration>
           </execution>
         </executions>

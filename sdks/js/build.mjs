@@ -1,4 +1,4 @@
-// Builds the package in ../target/npm from src/ and the Wasm in ../target/wasm, packs it, and prints the path of the .tgz.
+// Builds the package in target/npm from src/ and the Wasm in ../../hosts/wasm/target/wasm, packs it, and prints the path of the .tgz.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 process.chdir(fileURLToPath(new URL('.', import.meta.url)));
-const wasm = resolve('../target/wasm');
-const out = resolve('../target/npm');
+const wasm = resolve('../../hosts/wasm/target/wasm');
+const out = resolve('target/npm');
 const { scripts, devDependencies, ...manifest } = JSON.parse(readFileSync('package.json', 'utf8'));
-const tarball = resolve(`../target/ibid-sdk-${manifest.version}.tgz`);
+const tarball = resolve(`target/ibid-sdk-${manifest.version}.tgz`);
 const define = { PACKAGE_VERSION: JSON.stringify(manifest.version) };
 
 /** For Jest. Node and bundlers can `require` an ES module, and so have one copy of each class. */
@@ -38,7 +38,7 @@ async function bundle(entry, name, options) {
 function copyLicences(inputs) {
   mkdirSync(join(out, 'licenses'));
   for (const name of ['BSD-3-Clause.txt', 'MIT.txt']) {
-    copyFileSync(join('../../distribution/src/archive/licenses', name), join(out, 'licenses', name));
+    copyFileSync(join('../../dev/distribution/src/archive/licenses', name), join(out, 'licenses', name));
   }
   const libraries = inputs.flatMap((input) => input.match(/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1] ?? []);
   for (const library of new Set(libraries)) {

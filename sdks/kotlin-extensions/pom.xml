@@ -5,6 +5,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-kotlin</artifactId>
   <name>Ibid kotlin</name>
@@ -73,7 +74,7 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs/reference</classesDirectory>
+                  <classesDirectory>${maven.multiModuleProjectDirectory}/docs/reference</classesDirectory>
                   <includes><include>kotlin-extensions.md</include></includes>
                 </configuration>
               </execution>

@@ -5,6 +5,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-kotlin-sdk</artifactId>
   <name>Ibid Kotlin SDK</name>
@@ -75,7 +76,7 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs/guide</classesDirectory>
+                  <classesDirectory>${maven.multiModuleProjectDirectory}/docs/guide</classesDirectory>
                   <includes><include>kotlin.md</include></includes>
                 </configuration>
               </execution>

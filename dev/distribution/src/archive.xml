@@ -23,8 +23,8 @@
     <file><source>src/archive/bin/ibid</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode><lineEnding>unix</lineEnding></file>
     <file><source>src/archive/bin/ibid.bat</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode><lineEnding>dos</lineEnding></file>
     <file><source>${project.build.directory}/ibid.bash</source><outputDirectory>completion</outputDirectory><fileMode>0644</fileMode></file>
-    <file><source>../LICENSE</source><fileMode>0644</fileMode></file>
-    <file><source>../LICENSE</source><outputDirectory>licenses</outputDirectory><destName>Apache-2.0.txt</destName><fileMode>0644</fileMode></file>
+    <file><source>../../LICENSE</source><fileMode>0644</fileMode></file>
+    <file><source>../../LICENSE</source><outputDirectory>licenses</outputDirectory><destName>Apache-2.0.txt</destName><fileMode>0644</fileMode></file>
   </files>
   <dependencySets>
     <dependencySet>

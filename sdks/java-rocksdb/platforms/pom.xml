@@ -5,6 +5,7 @@
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
     <version>0.4.0</version>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-rocksdb</artifactId>
   <packaging>pom</packaging>
@@ -36,8 +37,8 @@
             <goals><goal>copy-resources</goal></goals>
             <configuration>
               <resources>
-                <resource><directory>../distribution/src/archive/licenses</directory></resource>
-                <resource><directory>..</directory><includes><include>LICENSE</include></includes></resource>
+                <resource><directory>${maven.multiModuleProjectDirectory}/dev/distribution/src/archive/licenses</directory></resource>
+                <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes></resource>
               </resources>
               <outputDirectory>${project.build.directory}/rocksdbjni-${rocksdb}/META-INF/licenses</outputDirectory>
             </configuration>

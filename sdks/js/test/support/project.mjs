@@ -18,7 +18,7 @@ const TYPES = {
 
 export const sources = join(import.meta.dirname, '../..');
 export const { version } = JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8'));
-export const tarball = join(sources, `../target/ibid-sdk-${version}.tgz`);
+export const tarball = join(sources, `target/ibid-sdk-${version}.tgz`);
 
 const scratch = mkdtempSync(join(tmpdir(), 'ibid-web-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 10 }));

@@ -1,4 +1,4 @@
-/** Ibid's SDK with RocksDB. The API is that of ibid.lite; the module is open so that ibid.lite can load the engine. */
+/** Ibid's SDK with RocksDB. The API is that of ibid.lite; the module is open so that ibid.jvm can load the engine. */
 open module ibid.peer {
     requires transitive ibid.lite;
     requires ibid.core;

@@ -24,7 +24,7 @@ final class ClasspathCommand implements Callable<Integer> {
      * of this process are omitted because they would, for example, replace an app's logging.
      */
     private static final String LITE_JARS =
-            "ibid-(lite|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";
+            "ibid-(lite|jvm|runtime|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";
 
     private static final String PEER_JARS = LITE_JARS + "|ibid-peer|rocksdbjni";
     private static final String BLUETOOTH_JARS = "|ibid-bluez|dbus-java-[a-z-]+|jna";

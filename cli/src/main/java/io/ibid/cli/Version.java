@@ -1,6 +1,6 @@
 package io.ibid.cli;
 
-import io.ibid.peer.Release;
+import io.ibid.runtime.version.Release;
 import picocli.CommandLine.IVersionProvider;
 
 /** The output of {@code --version}: Ibid's version, the commit that it was built from, and the JVM's version. */

@@ -9,7 +9,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.testkit.Wait;

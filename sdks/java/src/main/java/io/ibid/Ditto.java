@@ -1,7 +1,7 @@
 package io.ibid;
 
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_ABORT_MS;
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 
 import io.ibid.legacy.DittoCollection;
 import io.ibid.legacy.DittoDependencies;
@@ -10,14 +10,14 @@ import io.ibid.legacy.DittoPeersCallback;
 import io.ibid.legacy.DittoPeersObserver;
 import io.ibid.legacy.KotlinCallback;
 import io.ibid.legacy.LegacyStore;
-import io.ibid.peer.Release;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.version.Release;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.File;
 import java.util.Objects;

@@ -9,9 +9,10 @@ import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.login.ExpirationCall;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.LoginProtocol;
-import io.ibid.peer.transport.login.LoginRejectedException;
 import io.ibid.peer.transport.login.LoginRenewal;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.stream.Loopback;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginRejectedException;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -258,7 +259,7 @@ public final class DittoAuthenticator {
                     null);
         }
         try {
-            server.requireSafe();
+            Loopback.requireUnlessSecure(server);
         } catch (IbidException e) {
             throw DittoException.of(e);
         } catch (UnknownHostException e) {

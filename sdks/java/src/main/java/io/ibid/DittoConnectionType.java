@@ -1,6 +1,6 @@
 package io.ibid;
 
-import io.ibid.peer.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.PresenceJson;
 import java.util.stream.Stream;
 
 /** How two peers are connected. */

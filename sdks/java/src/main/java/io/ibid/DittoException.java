@@ -1,7 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.transport.login.LoginRejectedException;
+import io.ibid.runtime.login.LoginRejectedException;
 import java.io.Serializable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Json;
-import io.ibid.peer.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.PresenceJson;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ibid;
 
-import static io.ibid.peer.threshold.SdkThreshold.APP_PEER_METADATA_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.APP_PEER_METADATA_BYTES;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.runtime.Device;

@@ -4,7 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.PresenceJson;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;

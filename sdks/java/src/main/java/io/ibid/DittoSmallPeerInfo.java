@@ -1,6 +1,6 @@
 package io.ibid;
 
-import static io.ibid.peer.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
 
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.DataCipher;

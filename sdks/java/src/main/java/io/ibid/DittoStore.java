@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
-import io.ibid.peer.sdk.StatementWarnings;
+import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.serialization.DittoCborSerializable.Dictionary;
 import java.io.File;

@@ -8,6 +8,7 @@ import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.stream.CustomTransport;
@@ -123,7 +124,7 @@ public final class DittoSync {
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
-        MainThread.runOff(() -> database.sync().setRadio(driver));
+        MainThread.runOff(() -> database.sync().setRadio(driver == null ? null : PublicRadio.adapt(driver)));
     }
 
     /** Goes over to the configuration that is in force now. */

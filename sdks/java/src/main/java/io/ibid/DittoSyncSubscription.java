@@ -1,7 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.sync.Subscription;
+import io.ibid.runtime.sync.Subscription;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.Closeable;
 import java.io.IOException;

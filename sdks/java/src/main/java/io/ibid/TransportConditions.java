@@ -1,11 +1,11 @@
 package io.ibid;
 
 import io.ibid.core.sync.status.AddressStatus;
-import io.ibid.peer.radio.RadioKind;
-import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.stream.ServerAddress;
-import io.ibid.transports.DittoRadio.Problem;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.radio.Radio.Problem;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

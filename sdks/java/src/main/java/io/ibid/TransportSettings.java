@@ -2,10 +2,10 @@ package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.radio.RadioKind;
-import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.sync.LanMode;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoLanConfig;
 import io.ibid.transports.DittoTcpListenConfig;

@@ -1,8 +1,6 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.discovery.LanStatus;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
@@ -10,8 +8,11 @@ import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncClasses;
+import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.sync.LanStatus;
 import io.ibid.transports.DittoBluetoothLeConfig;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoRadio;
@@ -81,7 +82,9 @@ final class Transports {
     }
 
     private void configureRadio(RadioKind kind, boolean isEnabled, DittoRadio.Settings settings) {
-        database.sync().radio(kind).configure(isEnabled ? RadioMode.IF_AVAILABLE : RadioMode.OFF, settings);
+        database.sync()
+                .radio(kind)
+                .configure(isEnabled ? RadioMode.IF_AVAILABLE : RadioMode.OFF, PublicRadio.adapt(settings));
     }
 
     boolean isMdnsEnabled() {

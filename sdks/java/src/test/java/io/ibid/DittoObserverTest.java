@@ -1,7 +1,7 @@
 package io.ibid;
 
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_ABORT_MS;
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;

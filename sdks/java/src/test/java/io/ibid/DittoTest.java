@@ -300,7 +300,7 @@ class DittoTest {
 
     @Test
     void the_version_is_that_of_the_build() throws Exception {
-        Path pom = Path.of("..", "pom.xml");
+        Path pom = Path.of("../..", "pom.xml");
         assertThat(Files.readString(pom)).contains("<version>" + Ditto.VERSION + "</version>");
     }
 }

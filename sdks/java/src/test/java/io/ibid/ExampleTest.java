@@ -23,7 +23,7 @@ class ExampleTest {
     void the_readme_holds_exactly_the_example_that_is_compiled() throws IOException {
         String source = Files.readString(SOURCE);
         String quoted = source.substring(source.indexOf("import io.ibid.Ditto;"));
-        assertThat(Files.readString(Path.of("..", "README.md"))).contains("```java\n" + quoted + "```\n");
+        assertThat(Files.readString(Path.of("../..", "README.md"))).contains("```java\n" + quoted + "```\n");
         assertThat(quoted.lines().filter(line -> !line.isBlank()).count()).isLessThanOrEqualTo(36);
     }
 

@@ -6,7 +6,6 @@ import io.ibid.acceptance.AcceptanceRun;
 import io.ibid.backport.Backport;
 import io.ibid.core.platform.CollectionBackports;
 import io.ibid.peer.platform.ConcurrentBackports;
-import io.ibid.peer.rocksdb.RocksEngine;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
@@ -17,7 +16,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -59,11 +57,10 @@ class LiteOnJdk17Test {
     }
 
     private static String libraries() throws URISyntaxException {
-        List<Path> leftOut = List.of(origin(RocksEngine.class), origin(Markers.class));
+        Path tests = origin(Markers.class);
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
-                .filter(entry -> !leftOut.contains(entry)
-                        && !entry.getFileName().toString().matches("(rocksdbjni|conscrypt|lz4|bc).*"))
+                .filter(entry -> !entry.equals(tests))
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ManualCodeTest {
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path DOCS = Path.of("../..", "docs");
     private static final Pattern BLOCK = Pattern.compile("^ *```java\n(.*?)^ *```", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern MODULE = Pattern.compile("^(open )?module ", Pattern.MULTILINE);
     private static final Pattern WHOLE_FILE = Pattern.compile("^import ", Pattern.MULTILINE);
@@ -113,7 +113,7 @@ class ManualCodeTest {
 
     @Test
     void every_java_block_compiles() throws IOException {
-        List<Block> blocks = blocks(Path.of("..", "README.md"));
+        List<Block> blocks = blocks(Path.of("../..", "README.md"));
         try (Stream<Path> pages = Files.walk(DOCS)) {
             for (Path page :
                     pages.filter(file -> file.toString().endsWith(".md")).toList()) {

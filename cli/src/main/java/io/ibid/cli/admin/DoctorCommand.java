@@ -13,7 +13,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Watchdog;
-import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;

@@ -12,7 +12,7 @@ import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.value.Value;
-import io.ibid.peer.radio.RadioKind;
+import io.ibid.runtime.radio.RadioKind;
 import io.ibid.transfer.client.Names;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;

@@ -3,11 +3,12 @@ package io.ibid.cli.demo;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.sdk.PublicRadio;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.testbed.radio.SimulatedAdapter;
 import io.ibid.testbed.radio.SimulatedAir;
 import java.util.List;
@@ -36,7 +37,7 @@ final class Attendant {
     void startSync() {
         database.mesh().introduce(Device.described(name, "{\"radio\":\"simulated\"}"));
         database.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
-        database.sync().setRadio(adapter);
+        database.sync().setRadio(PublicRadio.adapt(adapter));
         database.sync().setRadioEnabled(RadioKind.BLUETOOTH, true);
         database.sync().start(List.of(), List.of());
     }

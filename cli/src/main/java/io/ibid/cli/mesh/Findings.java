@@ -3,7 +3,7 @@ package io.ibid.cli.mesh;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CellWidth;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -8,11 +8,12 @@ import io.ibid.cli.options.Address;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.net.UnknownHostException;
@@ -145,7 +146,7 @@ final class ConnectOptions {
             if (ServerAddress.isUrl(address)) {
                 // A small peer needs no wss, because peers with a credential use TLS inside the WebSocket.
                 if (!address.startsWith("ws://") || (!hasSharedKey && urls == 1)) {
-                    ServerAddress.parse(address).requireSafe();
+                    Loopback.requireUnlessSecure(ServerAddress.parse(address));
                 }
             } else if (!hasSharedKey && urls == 0) {
                 PeerAddress.parse(address).resolveLoopback();

@@ -2,9 +2,9 @@ package io.ibid.cli.service;
 
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Installation;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.runtime.radio.RadioKind;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.util.function.Consumer;

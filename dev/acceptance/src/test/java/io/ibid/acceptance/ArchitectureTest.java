@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class ArchitectureTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Path.of("../..");
 
     /** Each module with main code, and the modules that this code may use. */
     private static final Map<String, String> MODULES = Map.ofEntries(

@@ -21,7 +21,7 @@ public final class Launched {
     private static final List<File> ENTRIES = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.endsWith("test-classes"))
-            .filter(entry -> !Path.of(entry).endsWith("acceptance/target/classes")) // empty, and no jar
+            .filter(entry -> !Path.of(entry).endsWith("dev/acceptance/target/classes")) // empty, and no jar
             .map(File::new)
             .toList();
 

@@ -3,6 +3,7 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Threshold;
+import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,11 @@ class ThresholdNamesTest {
     @Test
     void names_are_unique_across_modules() throws Exception {
         List<Threshold> all = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(module -> module.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                for (String name : thresholdEnums(sources)) {
-                    all.addAll(List.of(
-                            Class.forName(name).asSubclass(Threshold.class).getEnumConstants()));
-                }
+        for (Path module : Checkout.modules()) {
+            Path sources = Checkout.ROOT.resolve(module).resolve("src/main/java");
+            for (String name : Files.isDirectory(sources) ? thresholdEnums(sources) : List.<String>of()) {
+                all.addAll(
+                        List.of(Class.forName(name).asSubclass(Threshold.class).getEnumConstants()));
             }
         }
         assertThat(all)

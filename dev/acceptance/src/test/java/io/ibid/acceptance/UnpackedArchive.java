@@ -2,6 +2,7 @@ package io.ibid.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Checkout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +12,7 @@ import java.util.spi.ToolProvider;
 
 /** The archive's launcher over the classes of this build, for tests that run before the archive is made. */
 public final class UnpackedArchive {
-    private static final Path ROOT = Path.of("..");
-    private static final Path SOURCES = ROOT.resolve("distribution/src/archive");
+    private static final Path SOURCES = Checkout.ROOT.resolve("dev/distribution/src/archive");
 
     private UnpackedArchive() {}
 
@@ -40,13 +40,11 @@ public final class UnpackedArchive {
     }
 
     private static String moduleOf(Path classes) {
-        String module = "other";
-        for (Path name : classes) {
-            if (Files.exists(ROOT.resolve(name).resolve("pom.xml"))) {
-                module = name.toString();
-            }
-        }
-        return module;
+        return Checkout.modules().stream()
+                .filter(module -> classes.startsWith(Checkout.ROOT.resolve(module)))
+                .map(module -> module.getFileName().toString())
+                .findFirst()
+                .orElse("other");
     }
 
     private static void add(Path entry, Path jar) throws IOException {

@@ -1,7 +1,7 @@
 package io.ibid.bench;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.ibid.peer.Release;
+import io.ibid.runtime.version.Release;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;

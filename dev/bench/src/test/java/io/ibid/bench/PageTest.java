@@ -120,7 +120,7 @@ final class PageTest {
     @EnabledOnOs(OS.LINUX)
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void the_run_of_the_page_fills_every_cell(String name) throws IOException, InterruptedException {
-        Path page = Files.copy(Path.of("../docs", name), folder.resolve("page.md"));
+        Path page = Files.copy(Path.of("../../docs", name), folder.resolve("page.md"));
         List<Step> smallest = Bench.stepsOf(Files.readString(page), 50).stream()
                 .map(step -> new Step(step.benchmark(), 1, Duration.ZERO, step.stores()))
                 .toList();

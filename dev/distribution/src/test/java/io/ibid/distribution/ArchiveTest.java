@@ -89,8 +89,8 @@ class ArchiveTest {
     @ValueSource(strings = {"peer", "lite"})
     void the_class_path_has_the_sdk_and_exactly_its_dependencies(String module) throws Exception {
         Path listed = Project.ROOT
-                .resolve(module)
-                .resolve(Project.ROOT.resolve("distribution").relativize(ARCHIVES));
+                .resolve(module.equals("lite") ? "sdks/java" : "sdks/java-rocksdb")
+                .resolve(Project.ROOT.resolve("dev/distribution").relativize(ARCHIVES));
         String expected = Files.readString(listed.resolve("classpath")).strip() + ":ibid-" + module + "-"
                 + Project.VERSION + ".jar";
         Path lib = archive.home().toRealPath().resolve("lib");
@@ -262,7 +262,7 @@ class ArchiveTest {
                 .map(match -> match.group(1))
                 .toList();
         assertThat(archive.jars())
-                .as("each jar has a row in distribution/src/archive/licenses/README.md")
+                .as("each jar has a row in dev/distribution/src/archive/licenses/README.md")
                 .allMatch(jar -> prefixes.stream().anyMatch(name(jar)::startsWith));
         assertThat(list.lines().filter(line -> line.startsWith("| ") && !line.contains("| Licence |")))
                 .allSatisfy(row -> assertThat(licenses.resolve(row.split("\\|")[3].strip() + ".txt"))
@@ -304,7 +304,8 @@ class ArchiveTest {
     @Test
     void the_modules_export_only_the_api() throws IOException {
         ModuleFinder modules = ModuleFinder.of(libraries().toArray(Path[]::new));
-        List<ModuleDescriptor> ours = Stream.of("ibid.core", "ibid.lite", "ibid.peer", "ibid.server")
+        List<ModuleDescriptor> ours = Stream.of(
+                        "ibid.core", "ibid.lite", "ibid.runtime", "ibid.jvm", "ibid.peer", "ibid.server")
                 .map(name -> modules.find(name).orElseThrow().descriptor())
                 .toList();
         assertThat(ours).noneMatch(ModuleDescriptor::isAutomatic);

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentTest {
     private static final Path ARCHIVES = Path.of(Objects.requireNonNull(System.getProperty("ibid.archives")));
     private static final Path PAGE = Project.ROOT.resolve("docs/operations/deploying.md");
-    private static final Path MACHINE = Project.ROOT.resolve("distribution/src/test/resources/deployment-machine.sh");
+    private static final Path MACHINE =
+            Project.ROOT.resolve("dev/distribution/src/test/resources/deployment-machine.sh");
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)\n```(?:\n```text\n(.*?)\n```)?", Pattern.DOTALL);
 
     /** Ages one backup beyond the page's 14 days and another not quite, and then makes the next night's backup. */

@@ -76,7 +76,8 @@ class FreshCloneTest {
 
     @Test
     void the_libraries_have_sources_and_javadoc() throws IOException {
-        for (String artifact : List.of("ibid-core", "ibid-lite", "ibid-peer", "ibid-server", "ibid-bluez")) {
+        for (String artifact : List.of(
+                "ibid-core", "ibid-runtime", "ibid-jvm", "ibid-lite", "ibid-peer", "ibid-server", "ibid-bluez")) {
             assertThat(entries(artifact, "sources")).anyMatch(name -> name.endsWith(".java"));
             assertThat(entries(artifact, "javadoc")).contains("index.html");
         }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * users copy.
  */
 final class Project {
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     static final String VERSION = Objects.requireNonNull(System.getProperty("ibid.version"), "set by pom.xml");
 
     private Project() {}

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks what holds for every page of the repository. Other tests run the examples of single pages. */
 class ManualTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Path DECISIONS = DOCS.resolve("internals/decisions");
     private static final int LINE_CHARS_MAX = 160;

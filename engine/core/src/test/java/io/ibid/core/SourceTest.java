@@ -2,6 +2,7 @@ package io.ibid.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -94,31 +95,13 @@ class SourceTest {
 
     private static List<Path> sources() {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(root())) {
-            for (Path source : modules.map(module -> module.resolve("src"))
-                    .filter(Files::isDirectory)
-                    .sorted()
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(source)) {
-                    files.filter(file -> file.toString().endsWith(".java"))
-                            .sorted()
-                            .forEach(found::add);
-                }
+        for (Path module : Checkout.modules()) {
+            try (Stream<Path> files = Files.walk(Checkout.ROOT.resolve(module).resolve("src"))) {
+                files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(found::add);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
             }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
         }
         return found;
-    }
-
-    private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve(".mvn"))) {
-            folder = folder.getParent();
-            if (folder == null) {
-                throw new AssertionError("the tests run inside the project's folder");
-            }
-        }
-        return folder;
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The packages below this one have the effects that the core asks for: threads, files, sockets, the native store. They
- * decide nothing, and they are not API.
+ * The JVM's host. The packages below this one perform the effects that the engine asks for: threads, files and sockets.
+ * They are internal.
  */
 @NullMarked
 package io.ibid.peer;

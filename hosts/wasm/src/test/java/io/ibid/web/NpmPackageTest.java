@@ -2,7 +2,7 @@ package io.ibid.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.Release;
+import io.ibid.runtime.version.Release;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.File;
@@ -23,7 +23,8 @@ import org.opentest4j.TestAbortedException;
 @Tag("slow")
 class NpmPackageTest {
     private static final boolean IS_LONG = Boolean.getBoolean("ibid.long");
-    private static final Path SOURCES = Path.of("npm").toAbsolutePath();
+    private static final Path SOURCES =
+            Path.of("../../sdks/js").toAbsolutePath().normalize();
 
     private static Path node;
 
@@ -43,7 +44,8 @@ class NpmPackageTest {
 
     @Test
     void thePackageHasTheVersionOfTheRelease() {
-        assertThat(Path.of("target/ibid-sdk-" + Release.VERSION + ".tgz")).exists();
+        assertThat(SOURCES.resolve("target/ibid-sdk-" + Release.VERSION + ".tgz"))
+                .exists();
     }
 
     @Test

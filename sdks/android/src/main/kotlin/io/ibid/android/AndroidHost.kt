@@ -14,7 +14,8 @@ import io.ibid.peer.platform.Host
 import io.ibid.peer.platform.HostedDatabase
 import io.ibid.peer.platform.MainThread
 import io.ibid.peer.platform.TlsProvider
-import io.ibid.transports.DittoRadio
+import io.ibid.peer.sdk.PublicRadio
+import io.ibid.runtime.radio.Radio
 import java.io.File
 import kotlinx.coroutines.android.asCoroutineDispatcher
 import org.slf4j.Logger
@@ -55,9 +56,9 @@ internal class AndroidHost private constructor(private val application: Applicat
 
     override fun jacksonModules(): List<Module> = listOf(AndroidRecordModule())
 
-    override fun bluetooth(): DittoRadio.Driver? = supervisor.bluetooth.takeIf { it.permissions.canUseBluetooth }
+    override fun bluetooth(): Radio.Driver? = supervisor.bluetooth.takeIf { it.permissions.canUseBluetooth }?.let(PublicRadio::adapt)
 
-    override fun wifiAware(): DittoRadio.Driver? = supervisor.wifiAware.takeIf { it.permissions.canUseWifiAware }
+    override fun wifiAware(): Radio.Driver? = supervisor.wifiAware.takeIf { it.permissions.canUseWifiAware }?.let(PublicRadio::adapt)
 
     override fun onOpened(database: HostedDatabase) = supervisor.add(database)
 

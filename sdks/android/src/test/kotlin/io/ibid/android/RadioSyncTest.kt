@@ -12,6 +12,7 @@ import io.ibid.kotlin.DittoTransportCondition
 import io.ibid.kotlin.DittoTransportCondition.Source
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.peer.platform.Host
+import io.ibid.peer.sdk.PublicRadio
 import java.io.File
 import java.util.concurrent.ConcurrentHashMap
 import kotlinx.coroutines.CoroutineScope
@@ -57,9 +58,9 @@ class RadioSyncTest : RadioFixture() {
             object : Host() {
                 override fun tls() = own.tls()
 
-                override fun bluetooth() = BluetoothDriver(far)
+                override fun bluetooth() = PublicRadio.adapt(BluetoothDriver(far))
 
-                override fun wifiAware() = AwareDriver(far)
+                override fun wifiAware() = PublicRadio.adapt(AwareDriver(far))
             },
         )
         try {

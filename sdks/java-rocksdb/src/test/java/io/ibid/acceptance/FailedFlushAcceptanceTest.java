@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
+import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.DittoQueryResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** RocksDB does not recover from a flush that has failed for another cause than a full disk. */
 @Tag("slow")
-@Tag("rocksdb")
 class FailedFlushAcceptanceTest {
     @TempDir
     private Path folder;
@@ -38,13 +39,15 @@ class FailedFlushAcceptanceTest {
         }
         try (Ditto ditto = open()) {
             insert(ditto);
-            assertThat(Peers.count(ditto, "orders")).isEqualTo(acknowledged + 1);
+            try (DittoQueryResult orders = ditto.store.execute("SELECT _id FROM orders")) {
+                assertThat(orders.getItems()).hasSize(acknowledged + 1);
+            }
         }
     }
 
     private Ditto open() {
         return DittoFactory.create(
-                Peers.config("shop").persistenceDirectory(folder).build());
+                new DittoConfig.Builder("shop").persistenceDirectory(folder).build());
     }
 
     /** Puts a directory in the place of each of the next SST files. */

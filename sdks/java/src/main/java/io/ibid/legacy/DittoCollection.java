@@ -6,7 +6,7 @@ import io.ibid.DittoAttachmentFetcher;
 import io.ibid.DittoAttachmentToken;
 import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.TransactionOptions;
+import io.ibid.runtime.statement.TransactionOptions;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;

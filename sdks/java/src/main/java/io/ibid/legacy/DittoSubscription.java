@@ -1,7 +1,7 @@
 package io.ibid.legacy;
 
 import io.ibid.core.query.legacy.LegacySelection;
-import io.ibid.peer.runtime.sync.Subscription;
+import io.ibid.runtime.sync.Subscription;
 
 /**
  * What this peer wants from others; active until it is cancelled or the database is closed, whether or not anybody

@@ -2,7 +2,7 @@ package io.ibid.legacy;
 
 import io.ibid.DittoBlockingStore;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.TransactionOptions;
+import io.ibid.runtime.statement.TransactionOptions;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

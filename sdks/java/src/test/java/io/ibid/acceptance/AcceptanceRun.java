@@ -10,7 +10,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs the tests of this package, except the long ones and those of RocksDB, in a process that {@code LiteOnJdk17Test}
+ * Runs the tests of this package, except the long ones, in a process that {@code LiteOnJdk17Test}
  * starts.
  */
 public final class AcceptanceRun {
@@ -22,7 +22,7 @@ public final class AcceptanceRun {
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
                                 .selectors(DiscoverySelectors.selectPackage(AcceptanceRun.class.getPackageName()))
-                                .filters(TagFilter.excludeTags("rocksdb", "long"))
+                                .filters(TagFilter.excludeTags("long"))
                                 .configurationParameter("junit.jupiter.execution.timeout.default", "15 m")
                                 .build(),
                         listener);

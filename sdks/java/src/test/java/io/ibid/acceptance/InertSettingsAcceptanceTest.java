@@ -32,7 +32,7 @@ class InertSettingsAcceptanceTest {
     }
 
     private static List<String> documented() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "guide", "moving-from-ditto.md"));
+        String page = Files.readString(Path.of("../..", "docs", "guide", "moving-from-ditto.md"));
         String table = page.substring(page.indexOf("## Settings without effect"), page.indexOf("## What Ibid adds"));
         return table.lines()
                 .filter(line -> line.startsWith("| `"))

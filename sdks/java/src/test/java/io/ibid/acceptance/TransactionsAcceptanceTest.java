@@ -1,6 +1,6 @@
 package io.ibid.acceptance;
 
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

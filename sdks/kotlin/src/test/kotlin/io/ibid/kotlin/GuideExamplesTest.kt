@@ -14,7 +14,7 @@ class GuideExamplesTest : Databases() {
     @Test
     fun the_kotlin_blocks_of_the_guide_are_the_compiled_examples() {
         val sources = File("src/test/kotlin/io/ibid/kotlin/example").listFiles()!!.joinToString { it.readText() }
-        val blocks = Regex("```kotlin\n(.*?)```", RegexOption.DOT_MATCHES_ALL).findAll(File("../docs/guide/kotlin.md").readText())
+        val blocks = Regex("```kotlin\n(.*?)```", RegexOption.DOT_MATCHES_ALL).findAll(File("../../docs/guide/kotlin.md").readText())
         assertThat(blocks.map { it.groupValues[1] }.toList()).hasSize(2).allMatch { it in sources }
     }
 

@@ -7,8 +7,8 @@ import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.statement.AccessRule;
-import io.ibid.peer.runtime.statement.AccessRules;
+import io.ibid.runtime.statement.AccessRule;
+import io.ibid.runtime.statement.AccessRules;
 import io.ibid.server.routing.Role;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -99,7 +99,7 @@ class AccessRulesTest {
         AccessRules.systemCollections().forEach((name, rule) -> expected.put("system:" + name, rule));
         EnumSet.complementOf(EnumSet.of(StatementKind.PROFILED_MUTATION))
                 .forEach(kind -> expected.put(kind.text(), AccessRules.of(kind)));
-        List<String> routes = Files.readAllLines(Path.of("../docs/reference/http.md")).stream()
+        List<String> routes = Files.readAllLines(Path.of("../../docs/reference/http.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Route | Least role |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .toList();
@@ -125,7 +125,7 @@ class AccessRulesTest {
      * covers.
      */
     private static Map<String, AccessRule> documentedRules() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../docs/reference/permissions.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../../docs/reference/permissions.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Least role |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)

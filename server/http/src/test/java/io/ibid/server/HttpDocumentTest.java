@@ -39,7 +39,7 @@ final class HttpDocumentTest {
     }
 
     private static List<Example> examples() throws IOException {
-        Matcher found = EXAMPLE.matcher(Files.readString(Path.of("..", "docs", "reference", "http.md")));
+        Matcher found = EXAMPLE.matcher(Files.readString(Path.of("../..", "docs", "reference", "http.md")));
         List<Example> examples = new ArrayList<>();
         while (found.find()) {
             examples.add(new Example(found.group(1), found.group(2)));

@@ -8,7 +8,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
-import io.ibid.peer.runtime.statement.ResourceShare;
+import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Row;

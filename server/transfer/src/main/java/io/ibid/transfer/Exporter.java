@@ -5,7 +5,7 @@ import static io.ibid.transfer.file.TransferThreshold.EXPORT_REMEMBERED_ATTACHME
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.AccessRules;
+import io.ibid.runtime.statement.AccessRules;
 import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;

@@ -18,7 +18,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.DiagnosisThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.runtime.diagnosis.Cause;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;

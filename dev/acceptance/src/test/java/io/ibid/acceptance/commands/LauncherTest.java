@@ -150,7 +150,7 @@ class LauncherTest {
         Path root = folder.resolve("an archive");
         for (String file : List.of("bin/ibid", "libexec/java.sh", "libexec/cache-classes.sh")) {
             Files.createDirectories(root.resolve(file).getParent());
-            Files.copy(launcher().resolveSibling("distribution/src/archive/" + file), root.resolve(file));
+            Files.copy(launcher().resolveSibling("dev/distribution/src/archive/" + file), root.resolve(file));
         }
         Path jar = Files.createDirectory(root.resolve("lib")).resolve("ibid.jar");
         Path jdk = fakeCachingJdk(25);
@@ -191,7 +191,7 @@ class LauncherTest {
     /** Copies the launcher's files into a folder without sources, and returns the launcher. */
     private Path fakeCheckout() throws IOException {
         Path root = folder.resolve("a checkout");
-        for (String file : List.of("ibid", "distribution/src/archive/libexec/java.sh")) {
+        for (String file : List.of("ibid", "dev/distribution/src/archive/libexec/java.sh")) {
             Files.createDirectories(root.resolve(file).getParent());
             Files.copy(launcher().resolveSibling(file), root.resolve(file));
         }
@@ -212,7 +212,7 @@ class LauncherTest {
     private Map<String, String> withFakeMaven(Path jdk, Map<String, String> overrides) throws IOException {
         writeScript(jdk.resolve("bin/mvn"), """
             echo "Apache Maven 3.9.0"
-            for target in cli/target/fast peer/target/fast; do
+            for target in cli/target/fast sdks/java-rocksdb/target/fast; do
               mkdir -p $target && touch $target/empty.jar $target/classpath
             done""");
         Map<String, String> environment = new HashMap<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 @InBrowser
 class ConsoleLintTest {
-    private static final Path SOURCES = Path.of("../server/src/main/resources/io/ibid/server/console");
+    private static final Path SOURCES = Path.of("../../server/http/src/main/resources/io/ibid/server/console");
     private static final Path LINTER = Path.of("src/test/resources/io/ibid/acceptance/console/lint.js");
     private static final Pattern LIBRARY = Pattern.compile("(\\S+) = lib/");
 

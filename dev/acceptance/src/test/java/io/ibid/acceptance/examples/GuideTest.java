@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 final class GuideTest {
-    private static final Path GUIDE = Path.of("..", "docs", "guide");
+    private static final Path GUIDE = Path.of("../..", "docs", "guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(import [^`]*?public class (\\w+)[^`]*)```");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 

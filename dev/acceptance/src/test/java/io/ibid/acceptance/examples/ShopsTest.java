@@ -11,8 +11,8 @@ import io.ibid.DittoQueryResult;
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ShopsTest {
     private static final Path SHOPS =
-            Path.of("../examples/shops").toAbsolutePath().normalize();
+            Path.of("../../examples/shops").toAbsolutePath().normalize();
     private static final String OPERATOR_KEY = "key-of-the-operator";
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Child;
 import io.ibid.acceptance.releases.ReleasedBuild;
-import io.ibid.peer.Release;
 import io.ibid.peer.runtime.folder.FileTree;
+import io.ibid.runtime.version.Release;
 import io.ibid.testbed.ClusterView;
 import io.ibid.testbed.Fields;
 import io.ibid.testbed.IbidProcess;

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.auth.WebhookProvider;
 import io.ibid.server.auth.WebhookSigner;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.threshold.ChooserThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
@@ -146,7 +146,7 @@ class MetricsTest {
     @Test
     void the_manual_lists_every_metric() throws Exception {
         server.get("/health", "");
-        String manual = Files.readString(Path.of("../docs/operations/monitoring.md"));
+        String manual = Files.readString(Path.of("../../docs/operations/monitoring.md"));
         assertThat(awaitSamples("# TYPE ibid_server_http_requests_total counter")
                         .lines()
                         .filter(line -> line.startsWith("# TYPE ibid_server_"))

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Processes on a virtual network are given {@code --lan} and a credential, and no address. */
 @Tag("slow")
 final class LanTest {
-    private static final Path SHOPS = Path.of("../examples/shops").toAbsolutePath();
+    private static final Path SHOPS = Path.of("../../examples/shops").toAbsolutePath();
 
     private final List<Node> nodes = new ArrayList<>();
     private VirtualNetwork network;

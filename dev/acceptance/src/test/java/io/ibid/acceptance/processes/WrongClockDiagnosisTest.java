@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.Fixture.Member;
-import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.runtime.diagnosis.Cause;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

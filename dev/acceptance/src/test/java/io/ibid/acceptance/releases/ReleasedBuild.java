@@ -31,7 +31,7 @@ public enum ReleasedBuild {
                 "ibid.release." + version, folder.resolve(version).toString()));
         if (!Files.exists(checkout)) {
             Path archive = folder.resolve(version + ".tar");
-            Command.Result export = Command.of("git", "-C", "..", "archive", "--output=" + archive, commit)
+            Command.Result export = Command.of("git", "-C", "../..", "archive", "--output=" + archive, commit)
                     .run();
             assumeTrue(export.code() == 0, "the repository lacks the commit " + commit + ": " + export.output());
             Command.of("tar", "-xf", archive, "-C", Files.createDirectory(checkout))

@@ -1,6 +1,6 @@
 # Records what a server and a cluster of a release store, for ReleasedDataTest. It needs curl and zip. From the root of the repository:
 #
-#   bash acceptance/src/test/resources/io/ibid/acceptance/releases/record.sh PATH/TO/THE/RELEASE/ibid VERSION
+#   bash dev/acceptance/src/test/resources/io/ibid/acceptance/releases/record.sh PATH/TO/THE/RELEASE/ibid VERSION
 #
 # | In VERSION.zip                       | Content                                                                          |
 # | single/data, all.backup, demo.ibid   | a server's folder, a backup of its two databases, and an export of the main one  |

@@ -13,7 +13,7 @@ import io.ibid.bench.Settings;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.ibid.bench.server;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.IdentityProvider;

@@ -55,7 +55,7 @@ public final class WebBenchmark implements Benchmark {
             throw new BenchmarkFailure(
                     "this benchmark builds the npm package; run ./ibid bench web in a checkout of Ibid");
         }
-        Path scripts = Path.of(checkout, "web/bench");
+        Path scripts = Path.of(checkout, "dev/bench/web");
         try (Stream<Path> files = Files.walk(scripts)) {
             for (Path file : files.toList()) {
                 Files.copy(file, project.resolve(scripts.relativize(file)));

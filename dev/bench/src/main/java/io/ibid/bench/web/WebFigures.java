@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the output of {@code web/bench/main.mjs} into the rows {@code web/*}.
+ * Turns the output of {@code dev/bench/web/main.mjs} into the rows {@code web/*}.
  *
  * @param lines of the form {@code figure,system,documents,value}, in the order of the rounds
  */

@@ -1,6 +1,6 @@
 /**
  * The npm package in Chromium, beside RxDB and PouchDB. {@link io.ibid.bench.web.WebBenchmark} runs the scripts in
- * {@code web/bench}.
+ * {@code dev/bench/web}.
  */
 @NullMarked
 package io.ibid.bench.web;

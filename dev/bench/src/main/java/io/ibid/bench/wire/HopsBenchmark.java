@@ -10,7 +10,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -11,7 +11,7 @@ import io.ibid.bench.links.LoginWebhook;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.io.IOException;

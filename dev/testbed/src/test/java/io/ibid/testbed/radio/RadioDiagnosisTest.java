@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.radio.RadioMode;
-import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.testbed.radio.SimulatedAir.Physics;
 import io.ibid.testkit.Wait;
-import io.ibid.transports.DittoRadio;
 import io.ibid.transports.DittoRadio.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class RadioDiagnosisTest {
 
     private OpenDatabase start(SimulatedAdapter adapter, SharedKey key) {
         OpenDatabase peer = open(key);
-        peer.sync().setRadio(adapter);
+        peer.sync().setRadio(PublicRadio.adapt(adapter));
         peer.sync().start(List.of(), List.of());
         return peer;
     }
@@ -140,7 +141,7 @@ class RadioDiagnosisTest {
     @Test
     void a_missing_driver_is_a_finding_only_if_the_radio_was_requested() {
         OpenDatabase desktop = open(KEY);
-        desktop.sync().radio(RadioKind.BLUETOOTH).configure(RadioMode.IF_AVAILABLE, DittoRadio.Settings.DEFAULT);
+        desktop.sync().radio(RadioKind.BLUETOOTH).configure(RadioMode.IF_AVAILABLE, Radio.Settings.DEFAULT);
         desktop.sync().start(List.of("127.0.0.1:0"), List.of());
         Wait.until(() -> desktop.sync().radioStatuses().getFirst().state() == RadioStatus.State.NO_DRIVER);
         assertThat(rows(desktop, "sync_diagnosis")).isEmpty();

@@ -18,7 +18,7 @@ class DocumentationTest {
     void every_function_has_an_example_that_gives_what_it_says() throws IOException {
         Dql dql = new Dql();
         TreeSet<String> shown = new TreeSet<>();
-        for (String line : Files.readAllLines(Path.of("../docs/reference/dql-functions.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/reference/dql-functions.md"))) {
             String[] cells = line.split("(?<!\\\\)\\|", -1);
             if (cells.length == 6 && cells[3].startsWith(" `") && cells[4].startsWith(" `")) {
                 String expression = code(cells[3]);

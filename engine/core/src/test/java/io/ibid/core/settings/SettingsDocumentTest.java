@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Holds docs/reference/settings.md and the parameters together. */
 class SettingsDocumentTest {
-    private static final Path DOCUMENT = Path.of("../docs/reference/settings.md");
+    private static final Path DOCUMENT = Path.of("../../docs/reference/settings.md");
 
     @Test
     void the_table_lists_every_parameter_as_it_is() throws IOException {

@@ -72,7 +72,7 @@ class GradleBuildTest {
                 .doesNotContain("rocksdb", "kotlin-reflect");
         assertThat(build.resolve("outputs/mapping/release/configuration.txt"))
                 .content()
-                .contains("io.ibid.peer.Release", "io.ibid.android.ContextProvider")
+                .contains("io.ibid.runtime.version.Release", "io.ibid.android.ContextProvider")
                 .doesNotContain("-ignorewarnings");
     }
 
@@ -122,7 +122,8 @@ class GradleBuildTest {
                 .arguments("-cp", listed("r8").getFirst(), "com.android.tools.r8.R8", "--release", "--classfile")
                 .arguments("--lib", sdk.resolve(StandInSdk.ANDROID_JAR), "--output", shrunk, app)
                 .arguments("--pg-conf", RESOURCES.resolve("phone.pro"));
-        r8.arguments("--pg-conf", ROOT.resolve("android/src/main/proguard.txt")); // R8 finds the rules inside the jars
+        r8.arguments(
+                "--pg-conf", ROOT.resolve("sdks/android/src/main/proguard.txt")); // R8 finds the rules inside the jars
         listed("libraries").stream().filter(GradleBuildTest::isShrunk).forEach(r8::arguments);
         phoneLibraries()
                 .filter(jar -> !isShrunk(jar) && !jar.contains("/android-all"))

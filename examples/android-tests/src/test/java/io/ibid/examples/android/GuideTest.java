@@ -2,7 +2,7 @@ package io.ibid.examples.android;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.Release;
+import io.ibid.runtime.version.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

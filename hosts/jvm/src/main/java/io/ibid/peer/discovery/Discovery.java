@@ -1,10 +1,10 @@
 package io.ibid.peer.discovery;
 
+import io.ibid.runtime.sync.LanStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running DNS-SD publisher and browser for the services of type {@link #SERVICE_TYPE}. An implementation follows the
@@ -28,21 +28,6 @@ public interface Discovery extends AutoCloseable {
      */
     record Service(String name, int port, Map<String, String> attributes) {}
 
-    /**
-     * The state of discovery on one network interface.
-     *
-     * @param addresses the addresses that this peer announces there
-     * @param hearsItself whether this peer has received its own announcement; if not, a firewall on this machine drops
-     *     multicast
-     * @param error why multicast cannot be sent or received there; null if it can
-     */
-    record Network(
-            String name,
-            boolean isLoopback,
-            List<String> addresses,
-            boolean hearsItself,
-            @Nullable String error) {}
-
     /** The peer's side of discovery. Its methods do not block, and are called one at a time. */
     interface Client {
         /**
@@ -61,7 +46,7 @@ public interface Discovery extends AutoCloseable {
     }
 
     /** The interfaces in use. */
-    List<Network> networks();
+    List<LanStatus.Network> networks();
 
     /**
      * Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at

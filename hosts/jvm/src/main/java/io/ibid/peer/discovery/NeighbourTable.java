@@ -9,6 +9,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.AnnouncementCipher.Readable;
 import io.ibid.peer.discovery.AnnouncementCipher.Unreadable;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.sync.LanStatus;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.Comparator;
@@ -91,7 +92,7 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /** The IP addresses by which other machines reach this one. */
-    public static Set<String> hostsOf(List<Discovery.Network> networks) {
+    public static Set<String> hostsOf(List<LanStatus.Network> networks) {
         return networks.stream()
                 .filter(network -> !network.isLoopback())
                 .flatMap(network -> network.addresses().stream())

@@ -6,6 +6,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.logging.LogLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
  * Any thread.
  */
 public final class LogCollection implements SystemCollection {
-    public static final String NAME = "logs";
+    public static final String NAME = LogLine.COLLECTION;
 
     @Override
     public String name() {

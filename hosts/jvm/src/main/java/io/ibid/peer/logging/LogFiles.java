@@ -1,8 +1,8 @@
 package io.ibid.peer.logging;
 
-import static io.ibid.peer.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
-import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_BYTES;
-import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.DataCipher;

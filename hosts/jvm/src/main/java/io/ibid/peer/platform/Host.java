@@ -1,7 +1,6 @@
 package io.ibid.peer.platform;
 
-import com.fasterxml.jackson.databind.Module;
-import io.ibid.transports.DittoRadio;
+import io.ibid.runtime.radio.Radio;
 import java.io.File;
 import java.util.List;
 import java.util.Locale;
@@ -74,18 +73,21 @@ public class Host {
         return TlsProvider.ofRuntime();
     }
 
-    /** What Jackson needs here to map the application's classes. */
-    public List<Module> jacksonModules() {
+    /**
+     * Returns the modules that Jackson needs on this platform to map the application's classes. The host does not
+     * depend on Jackson, so it cannot name their type.
+     */
+    public List<?> jacksonModules() {
         return List.of();
     }
 
     /** Null if the host has no driver of its own. Must not block. */
-    public DittoRadio.@Nullable Driver bluetooth() {
+    public Radio.@Nullable Driver bluetooth() {
         return null;
     }
 
     /** A radio whose streams are TCP connections; null if the device has no Wi-Fi Aware. Must not block. */
-    public DittoRadio.@Nullable Driver wifiAware() {
+    public Radio.@Nullable Driver wifiAware() {
         return null;
     }
 

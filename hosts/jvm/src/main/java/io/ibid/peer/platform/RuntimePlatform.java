@@ -1,6 +1,6 @@
 package io.ibid.peer.platform;
 
-import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.concurrent.Executor;

@@ -5,10 +5,11 @@ import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.threshold.RadioThreshold;
 import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.transports.DittoByteStream;
-import io.ibid.transports.DittoRadio;
-import io.ibid.transports.DittoRadio.Problem;
-import io.ibid.transports.DittoRadio.ScanMode;
+import io.ibid.runtime.radio.ByteStream;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.Radio.Problem;
+import io.ibid.runtime.radio.Radio.ScanMode;
+import io.ibid.runtime.radio.RadioKind;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -38,12 +39,13 @@ final class DriverThread {
 
     private static final long FIRST_BACKOFF_MS = 250;
 
-    private record Dial(String handle, CompletableFuture<DittoByteStream> outcome) {}
+    private record Dial(String handle, CompletableFuture<ByteStream> outcome) {}
 
     private final RadioKind kind;
-    private final DittoRadio.Driver driver;
+    private final Radio.Driver driver;
+    private final Radio.Settings settings;
     private final RadioTokens tokens;
-    private final DittoRadio.Listener listener;
+    private final Radio.Listener listener;
     private final Semaphore wakeUps = new Semaphore(0);
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -52,9 +54,11 @@ final class DriverThread {
     private final AtomicBoolean isDialling = new AtomicBoolean();
     private volatile ScanMode scanMode = ScanMode.OFF;
 
-    DriverThread(RadioKind kind, DittoRadio.Driver driver, RadioTokens tokens, DittoRadio.Listener listener) {
+    DriverThread(
+            RadioKind kind, Radio.Driver driver, Radio.Settings settings, RadioTokens tokens, Radio.Listener listener) {
         this.kind = kind;
         this.driver = driver;
+        this.settings = settings;
         this.tokens = tokens;
         this.listener = listener;
     }
@@ -84,8 +88,8 @@ final class DriverThread {
     }
 
     /** Dials once the present scan mode is in effect. The outcome arrives in time, whatever the driver does. */
-    CompletableFuture<DittoByteStream> dial(String handle) {
-        CompletableFuture<DittoByteStream> outcome = new CompletableFuture<>();
+    CompletableFuture<ByteStream> dial(String handle) {
+        CompletableFuture<ByteStream> outcome = new CompletableFuture<>();
         nextDial.set(new Dial(handle, outcome));
         wakeUps.release();
         if (closing.getCount() == 0) {
@@ -136,12 +140,12 @@ final class DriverThread {
     }
 
     /** One radio, from its opening until it fails or is closed. Its later events are dropped. */
-    private final class Attempt implements DittoRadio.Listener {
+    private final class Attempt implements Radio.Listener {
         private final Thread thread = Thread.currentThread();
         private volatile boolean isOver;
 
         void run() {
-            try (DittoRadio radio = callInTime(() -> Objects.requireNonNull(driver.open(this), "open returned null"))) {
+            try (Radio radio = callInTime(() -> driver.open(this, settings))) {
                 drive(radio);
             } catch (RuntimeException | LinkageError | InterruptedException failed) {
                 log.debug("The {} driver has failed", kind.title(), failed);
@@ -151,7 +155,7 @@ final class DriverThread {
             failWaitingDial();
         }
 
-        private void drive(DittoRadio radio) throws InterruptedException {
+        private void drive(Radio radio) throws InterruptedException {
             renewToken(); // a reopened radio has a new address
             byte[] advertised = {};
             ScanMode applied = ScanMode.OFF;
@@ -233,7 +237,7 @@ final class DriverThread {
         }
 
         @Override
-        public void onAccepted(DittoByteStream stream) {
+        public void onAccepted(ByteStream stream) {
             if (isOver) {
                 RadioPipe.discard(stream);
             } else {
@@ -249,7 +253,7 @@ final class DriverThread {
         }
     }
 
-    private boolean tryStartDial(DittoRadio radio, Dial dial) {
+    private boolean tryStartDial(Radio radio, Dial dial) {
         if (!isDialling.compareAndSet(false, true)) {
             dial.outcome().completeExceptionally(new IOException("the driver has not returned from an earlier dial"));
             return false;
@@ -264,9 +268,9 @@ final class DriverThread {
         return true;
     }
 
-    private void connect(DittoRadio radio, Dial dial) {
+    private void connect(Radio radio, Dial dial) {
         try {
-            DittoByteStream stream = Objects.requireNonNull(radio.dial(dial.handle()), "dial returned null");
+            ByteStream stream = radio.dial(dial.handle());
             isDialling.set(false);
             if (!dial.outcome().complete(stream)) {
                 RadioPipe.discard(stream);

@@ -6,12 +6,14 @@ import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.platform.Platform;
-import io.ibid.peer.radio.RadioStatus.Sighting;
-import io.ibid.peer.radio.RadioStatus.State;
 import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.transports.DittoByteStream;
-import io.ibid.transports.DittoRadio;
-import io.ibid.transports.DittoRadio.Problem;
+import io.ibid.runtime.radio.ByteStream;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.Radio.Problem;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.radio.RadioStatus.Sighting;
+import io.ibid.runtime.radio.RadioStatus.State;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,14 +46,19 @@ final class OpenRadio {
 
     /** @param onChange is called when the status or the credential may have changed, and must not block */
     OpenRadio(
-            RadioKind kind, RadioContext context, DittoRadio.Driver driver, Membership membership, Runnable onChange) {
+            RadioKind kind,
+            RadioContext context,
+            Radio.Driver driver,
+            Radio.Settings settings,
+            Membership membership,
+            Runnable onChange) {
         RadioTokens tokens = new RadioTokens(membership);
         this.kind = kind;
         this.context = context;
         this.onChange = onChange;
         this.advertisements = new Advertisements(tokens);
         this.streams = new RadioStreams(kind);
-        this.driver = new DriverThread(kind, driver, tokens, new DriverEvents());
+        this.driver = new DriverThread(kind, driver, settings, tokens, new DriverEvents());
         this.scheduler =
                 new RadioScheduler(context.database().chooser(), new Commands(), kind.transport(), kind.profile());
     }
@@ -131,7 +138,7 @@ final class OpenRadio {
                 .anyMatch(state -> state == CandidateStatus.State.CONNECTED || state == CandidateStatus.State.RELAYED);
     }
 
-    private void secure(String address, DittoByteStream stream, Links.Dialler dialler) {
+    private void secure(String address, ByteStream stream, Links.Dialler dialler) {
         RadioPipe pipe = streams.add(address, stream);
         try {
             failedDial = null;
@@ -178,7 +185,7 @@ final class OpenRadio {
 
         @Override
         public void scan(RadioScheduler.Scan mode) {
-            driver.scan(DittoRadio.ScanMode.valueOf(mode.name()));
+            driver.scan(Radio.ScanMode.valueOf(mode.name()));
         }
 
         @Override
@@ -193,7 +200,7 @@ final class OpenRadio {
         }
     }
 
-    private final class DriverEvents implements DittoRadio.Listener {
+    private final class DriverEvents implements Radio.Listener {
         @Override
         public void onSeen(String handle, byte[] advertisement, int rssi) {
             Objects.requireNonNull(handle, "handle");
@@ -206,7 +213,7 @@ final class OpenRadio {
         }
 
         @Override
-        public void onAccepted(DittoByteStream stream) {
+        public void onAccepted(ByteStream stream) {
             RadioPipe pipe = streams.addAccepted(stream);
             if (!pipe.isClosed()) {
                 context.transport().attachRadio(pipe, context.acceptor());

@@ -2,7 +2,8 @@ package io.ibid.peer.radio;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Host;
-import io.ibid.transports.DittoRadio;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.RadioKind;
 import java.util.Iterator;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
@@ -15,23 +16,22 @@ final class PlatformDrivers {
 
     private PlatformDrivers() {}
 
-    static DittoRadio.@Nullable Driver find(RadioKind kind) {
+    static Radio.@Nullable Driver find(RadioKind kind) {
         if (kind == RadioKind.WIFI_AWARE) {
             return Host.current().wifiAware();
         }
-        DittoRadio.Driver hosted = Host.current().bluetooth();
+        Radio.Driver hosted = Host.current().bluetooth();
         if (hosted != null || Host.current().operatingSystem().equals("Android")) {
             return hosted;
         }
         return AdapterChoice.ofProcess().allowsNone() ? null : fromClassPath();
     }
 
-    private static DittoRadio.@Nullable Driver fromClassPath() {
+    private static Radio.@Nullable Driver fromClassPath() {
         try {
-            Iterator<DittoRadio.Driver> drivers = ServiceLoader.load(
-                            DittoRadio.Driver.class, DittoRadio.class.getClassLoader())
+            Iterator<DriverFinder> finders = ServiceLoader.load(DriverFinder.class, DriverFinder.class.getClassLoader())
                     .iterator();
-            return drivers.hasNext() ? drivers.next() : null;
+            return finders.hasNext() ? finders.next().find() : null;
         } catch (ServiceConfigurationError | LinkageError broken) {
             log.warn("Cannot load the Bluetooth driver on the class path: {}", broken.toString());
             return null;

@@ -4,10 +4,11 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Threads;
-import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.transports.DittoByteStream;
+import io.ibid.runtime.link.ConnectionException;
+import io.ibid.runtime.radio.ByteStream;
+import io.ibid.runtime.radio.RadioKind;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Arrays;
@@ -37,7 +38,7 @@ final class RadioPipe implements MessagePipe {
 
     private final RadioKind kind;
     private final String address;
-    private final DittoByteStream stream;
+    private final ByteStream stream;
     private final byte[] buffer = new byte[READ_BYTES];
     private final ExecutorService reader = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-read"));
     private final ExecutorService writer = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-write"));
@@ -45,7 +46,7 @@ final class RadioPipe implements MessagePipe {
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    RadioPipe(RadioKind kind, String address, DittoByteStream stream) {
+    RadioPipe(RadioKind kind, String address, ByteStream stream) {
         this.kind = kind;
         this.address = address;
         this.stream = stream;
@@ -116,7 +117,7 @@ final class RadioPipe implements MessagePipe {
     }
 
     /** Closes a stream without waiting for its driver. */
-    static void discard(DittoByteStream stream) {
+    static void discard(ByteStream stream) {
         Threads.daemon("ibid-radio-close", () -> {
                     NetworkErrors.closeOrWarn(stream.input());
                     NetworkErrors.closeOrWarn(stream.output());

@@ -1,7 +1,8 @@
 package io.ibid.peer.radio;
 
 import io.ibid.peer.threshold.RadioThreshold;
-import io.ibid.transports.DittoByteStream;
+import io.ibid.runtime.radio.ByteStream;
+import io.ibid.runtime.radio.RadioKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +24,7 @@ final class RadioStreams {
     }
 
     /** The pipe is closed if the radio is. */
-    synchronized RadioPipe add(String address, DittoByteStream stream) {
+    synchronized RadioPipe add(String address, ByteStream stream) {
         RadioPipe pipe = new RadioPipe(kind, address, stream);
         open.removeIf(RadioPipe::isClosed);
         open.add(pipe);
@@ -37,7 +38,7 @@ final class RadioStreams {
      * Strangers who connect and stay silent would fill the adapter, so a new stream displaces the oldest that has
      * proved nothing.
      */
-    synchronized RadioPipe addAccepted(DittoByteStream stream) {
+    synchronized RadioPipe addAccepted(ByteStream stream) {
         unproven.removeIf(pipe -> pipe.isClosed() || pipe.sentBytes() > CHALLENGE_BYTES_MAX);
         if (RadioThreshold.RADIO_UNPROVEN_STREAMS.isReachedBy(unproven.size())) {
             unproven.remove(0).close();

@@ -2,7 +2,7 @@ package io.ibid.peer.radio;
 
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.peer.discovery.Membership;
-import io.ibid.transports.DittoRadio;
+import io.ibid.runtime.radio.Radio;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -67,7 +67,7 @@ final class RadioTokens {
     synchronized byte[] next() {
         Keys keys = advertised.get(turn);
         turn = (turn + 1) % advertised.size();
-        byte[] token = new byte[DittoRadio.ADVERTISEMENT_BYTES];
+        byte[] token = new byte[Radio.ADVERTISEMENT_BYTES];
         random.nextBytes(token);
         putField(token, NONCE_BYTES, ownPrefix ^ hash(keys.encryption(), token, NONCE_BYTES));
         putField(token, MAC_OFFSET, hash(keys.authentication(), token, MAC_OFFSET));
@@ -76,7 +76,7 @@ final class RadioTokens {
 
     /** The advertiser's key prefix; empty if the token is a stranger's. */
     synchronized OptionalInt read(byte[] token) {
-        if (token.length == DittoRadio.ADVERTISEMENT_BYTES) {
+        if (token.length == Radio.ADVERTISEMENT_BYTES) {
             for (Keys keys : recognized) {
                 if (field(token, MAC_OFFSET) == hash(keys.authentication(), token, MAC_OFFSET)) {
                     return OptionalInt.of(field(token, NONCE_BYTES) ^ hash(keys.encryption(), token, NONCE_BYTES));

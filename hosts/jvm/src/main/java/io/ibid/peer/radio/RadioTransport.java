@@ -3,9 +3,11 @@ package io.ibid.peer.radio;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.platform.Threads;
-import io.ibid.peer.radio.RadioStatus.State;
-import io.ibid.transports.DittoRadio;
-import io.ibid.transports.DittoRadio.Problem;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.Radio.Problem;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.radio.RadioStatus.State;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,7 @@ public final class RadioTransport {
     private static final long CLOSE_WAIT_MS = 1_000;
 
     /** A change reopens the radio, and its links resume. */
-    private record Plan(DittoRadio.Driver driver, DittoRadio.Settings settings, Membership membership) {}
+    private record Plan(Radio.Driver driver, Radio.Settings settings, Membership membership) {}
 
     private sealed interface Phase {}
 
@@ -43,11 +45,11 @@ public final class RadioTransport {
 
     private volatile Phase phase = new Inactive(State.STOPPED);
     private volatile RadioMode mode = RadioMode.OFF;
-    private volatile DittoRadio.@Nullable Driver ownDriver;
+    private volatile Radio.@Nullable Driver ownDriver;
     /** Null unless sync is active and the radio is enabled. */
-    private volatile DittoRadio.@Nullable Driver driver;
+    private volatile Radio.@Nullable Driver driver;
 
-    private DittoRadio.Settings settings = DittoRadio.Settings.DEFAULT;
+    private Radio.Settings settings = Radio.Settings.DEFAULT;
     private boolean isStarted;
     private CountDownLatch adapterFreed = new CountDownLatch(0);
     private Condition reported = new Condition(State.STOPPED, List.of());
@@ -60,13 +62,13 @@ public final class RadioTransport {
     }
 
     /** Null returns to the platform's driver. */
-    public synchronized void setDriver(DittoRadio.@Nullable Driver own) {
+    public synchronized void setDriver(Radio.@Nullable Driver own) {
         ownDriver = own;
         driver = null;
         chooseDriver();
     }
 
-    public synchronized void configure(RadioMode newMode, DittoRadio.Settings newSettings) {
+    public synchronized void configure(RadioMode newMode, Radio.Settings newSettings) {
         mode = newMode;
         settings = newSettings;
         chooseDriver();
@@ -113,7 +115,7 @@ public final class RadioTransport {
 
     public synchronized void reconcile() {
         isWakingUp.set(false);
-        DittoRadio.Driver chosen = driver;
+        Radio.Driver chosen = driver;
         if (!isStarted) {
             enter(new Inactive(State.STOPPED));
         } else if (chosen == null) {
@@ -133,12 +135,8 @@ public final class RadioTransport {
             enter(new Inactive(State.NO_CREDENTIAL));
         } else if (!(phase instanceof Open open && open.plan().equals(plan))) {
             context.database().sync().deliveries().expectRemotePeer();
-            OpenRadio radio = new OpenRadio(
-                    kind,
-                    context,
-                    events -> plan.driver().open(events, plan.settings()),
-                    plan.membership(),
-                    this::wakeUp);
+            OpenRadio radio =
+                    new OpenRadio(kind, context, plan.driver(), plan.settings(), plan.membership(), this::wakeUp);
             enter(new Open(plan, radio));
             radio.start(adapterFreed);
         }

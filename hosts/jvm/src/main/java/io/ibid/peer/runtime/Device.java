@@ -1,11 +1,11 @@
 package io.ibid.peer.runtime;
 
-import static io.ibid.peer.threshold.SdkThreshold.DEVICE_NAME_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
-import io.ibid.peer.Release;
 import io.ibid.peer.platform.Host;
+import io.ibid.runtime.version.Release;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

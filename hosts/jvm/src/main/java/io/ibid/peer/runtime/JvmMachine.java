@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.peer.Release;
+import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.version.Release;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

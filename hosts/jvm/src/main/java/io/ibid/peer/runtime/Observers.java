@@ -6,11 +6,11 @@ import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.SalvageRetry;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.runtime.statement.ExecuteOptions;
 
 /**
  * Starts the observers of one database: prepares the SELECT on the calling thread and registers it on the loop. Any

@@ -23,10 +23,10 @@ import io.ibid.peer.transport.login.LoginClient;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.CustomTransports;
+import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.stream.StreamLine;
 import io.ibid.peer.transport.stream.TcpConnection;
 import io.ibid.peer.transport.tls.Authorities;
@@ -36,6 +36,7 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.Tls;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.peer.transport.tls.TunnelTls;
+import io.ibid.runtime.link.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -357,7 +358,7 @@ public final class Transport implements Links, AutoCloseable {
     private void dialUrl(ServerAddress url, Dialler dialler) throws IOException {
         boolean mayBePeer = authenticator.hasCredentialBesides(url)
                 && !logins.isKnownServer(url)
-                && authenticator.usesTls(url.isLoopback());
+                && authenticator.usesTls(Loopback.hosts(url));
         MessagePipe socket = mayBePeer ? WebSocketWire.dialPeer(web, url) : null;
         if (socket == null) {
             dialServer(url, dialler);
@@ -384,7 +385,7 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
-        server.requireSafe();
+        Loopback.requireUnlessSecure(server);
         ShownToken token = new ShownToken(logins, server, logins.credential(server));
         links.start(WebSocketWire.dial(web, server, token.bytes(), token::refused), true, token, dialler::connected);
     }

@@ -37,7 +37,7 @@ record CorpusFile(String name, List<Chapter> chapters) {
         List<String> lines = new ArrayList<>();
         boolean inExample = false;
         try {
-            for (String line : Files.readAllLines(Path.of("../docs/" + name))) {
+            for (String line : Files.readAllLines(Path.of("../../docs/" + name))) {
                 boolean isFence = line.startsWith("```");
                 boolean isChapter = lines.isEmpty() || (line.startsWith("## ") && name.endsWith("traps.md"));
                 inExample = isFence ? line.equals("```dql") : inExample;

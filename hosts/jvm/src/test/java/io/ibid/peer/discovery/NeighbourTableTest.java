@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.sync.LanStatus;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.threshold.RadioThreshold;
+import io.ibid.runtime.radio.ByteStream;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.RadioKind;
 import io.ibid.testkit.Wait;
-import io.ibid.transports.DittoByteStream;
-import io.ibid.transports.DittoRadio;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +33,7 @@ final class RadioThresholdTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     /** Blocks in a low-power scan until it is interrupted, and in a dial until it is released. */
-    private final class StuckRadio implements DittoRadio, DittoRadio.Listener {
+    private final class StuckRadio implements Radio, Radio.Listener {
         final Semaphore release = new Semaphore(0);
 
         @Override
@@ -50,7 +51,7 @@ final class RadioThresholdTest {
         }
 
         @Override
-        public DittoByteStream dial(String handle) {
+        public ByteStream dial(String handle) {
             events.add("dial");
             release.acquireUninterruptibly();
             return stream("late");
@@ -65,22 +66,23 @@ final class RadioThresholdTest {
         public void onSeen(String handle, byte[] advertisement, int rssi) {}
 
         @Override
-        public void onAccepted(DittoByteStream stream) {}
+        public void onAccepted(ByteStream stream) {}
 
         @Override
-        public void onCondition(List<DittoRadio.Problem> problems) {
+        public void onCondition(List<Radio.Problem> problems) {
             events.add(problems.toString());
         }
 
         DriverThread start() {
-            DriverThread thread = new DriverThread(RadioKind.BLUETOOTH, listener -> this, tokens, this);
+            DriverThread thread = new DriverThread(
+                    RadioKind.BLUETOOTH, (listener, settings) -> this, Radio.Settings.DEFAULT, tokens, this);
             thread.start(new CountDownLatch(0));
             return thread;
         }
     }
 
-    private DittoByteStream stream(String name) {
-        return new DittoByteStream(InputStream.nullInputStream(), new ByteArrayOutputStream() {
+    private ByteStream stream(String name) {
+        return new ByteStream(InputStream.nullInputStream(), new ByteArrayOutputStream() {
             @Override
             public void close() {
                 events.add(name + " closed");
@@ -170,7 +172,7 @@ final class RadioThresholdTest {
         }
         await("a dial has ignored its timeout");
         await("radio closed");
-        thread.scan(DittoRadio.ScanMode.CONTINUOUS);
+        thread.scan(Radio.ScanMode.CONTINUOUS);
         await("scan CONTINUOUS");
         radio.release.release();
         await("late closed");
@@ -180,11 +182,11 @@ final class RadioThresholdTest {
 
     private void aBlockedRadioIsReportedAndReopened() {
         DriverThread thread = new StuckRadio().start();
-        thread.scan(DittoRadio.ScanMode.LOW_POWER);
+        thread.scan(Radio.ScanMode.LOW_POWER);
         await("a call has not returned within 100 ms");
         await("radio closed");
         await("radio closed");
-        thread.scan(DittoRadio.ScanMode.CONTINUOUS);
+        thread.scan(Radio.ScanMode.CONTINUOUS);
         await("scan CONTINUOUS");
         thread.close();
     }

@@ -8,18 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.LogLines;
+import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.FreePort;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 
 /** A connection that cannot succeed gives one warning with its cause, and its address is listed with that cause. */
 class ConnectionFailureTest {
@@ -88,8 +90,11 @@ class ConnectionFailureTest {
     private void assertReportedOnce(OpenDatabase device, String cause) throws InterruptedException {
         Wait.until(() -> !warnings("cannot connect").isEmpty()
                 && device.sync().remotePeers().toString().contains("last_error"));
+        LogRouter.INSTANCE.setMinimum(Level.DEBUG);
         try (LogLines dialer = new LogLines("io.ibid.core.sync.connection.Dialer").withDebug()) {
             dialer.await("-> BackingOff", 2);
+        } finally {
+            LogRouter.INSTANCE.setMinimum(Level.INFO);
         }
         assertThat(warnings("cannot connect")).singleElement().asString().contains(cause);
         Wait.until(() -> device.sync().remotePeers().toString().contains(cause));

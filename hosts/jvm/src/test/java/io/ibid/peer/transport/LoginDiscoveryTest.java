@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.LanMode;
+import io.ibid.runtime.sync.LanStatus;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;

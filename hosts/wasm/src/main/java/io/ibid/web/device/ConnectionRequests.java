@@ -4,8 +4,8 @@ import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.sync.ConnectionGate;
-import io.ibid.peer.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.PresenceJson;
 import io.ibid.web.engine.Call;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;

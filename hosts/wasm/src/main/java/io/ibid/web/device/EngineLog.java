@@ -1,13 +1,13 @@
 package io.ibid.web.device;
 
-import static io.ibid.peer.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
+import static io.ibid.runtime.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
-import io.ibid.peer.logging.Excerpt;
 import io.ibid.peer.logging.LogCollection;
-import io.ibid.peer.logging.LogLine;
+import io.ibid.runtime.logging.Excerpt;
+import io.ibid.runtime.logging.LogLine;
 import io.ibid.web.engine.Call;
 import io.ibid.web.engine.Calls;
 import java.io.ByteArrayOutputStream;

@@ -2,7 +2,7 @@ package io.ibid.web.device;
 
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Machine;
+import io.ibid.runtime.device.Machine;
 import io.ibid.web.disk.DatabaseFolder;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -11,11 +11,11 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.LogRequest;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
-import io.ibid.peer.runtime.statement.StatementRun;
-import io.ibid.peer.runtime.statement.StatementRunner;
+import io.ibid.runtime.device.LogRequest;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
+import io.ibid.runtime.statement.StatementRun;
+import io.ibid.runtime.statement.StatementRunner;
 import org.slf4j.Logger;
 
 /** Answers each {@link LogRequest} with the latest lines. After a failure, the device's next report causes a retry. */

@@ -4,9 +4,9 @@ import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
-import io.ibid.peer.Release;
 import io.ibid.peer.runtime.Device;
-import io.ibid.peer.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.PresenceJson;
+import io.ibid.runtime.version.Release;
 import io.ibid.web.engine.Calls;
 
 /**

@@ -6,11 +6,11 @@ import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.remote.RemoteRequest;
 import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.remote.RequestHandler;
-import io.ibid.peer.runtime.remote.RemoteQueryRules;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
-import io.ibid.peer.runtime.statement.StatementRun;
-import io.ibid.peer.runtime.statement.StatementRunner;
+import io.ibid.runtime.remote.RemoteQueryRules;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
+import io.ibid.runtime.statement.StatementRun;
+import io.ibid.runtime.statement.StatementRunner;
 import io.ibid.web.store.StoreCalls;
 import java.util.function.Consumer;
 

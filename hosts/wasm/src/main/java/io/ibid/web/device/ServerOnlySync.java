@@ -2,9 +2,9 @@ package io.ibid.web.device;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.sync.status.SyncFacts;
-import io.ibid.peer.discovery.LanStatus;
-import io.ibid.peer.radio.RadioStatus;
-import io.ibid.peer.runtime.sync.SyncState;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.sync.LanStatus;
+import io.ibid.runtime.sync.SyncState;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

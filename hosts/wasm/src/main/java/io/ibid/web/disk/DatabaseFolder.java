@@ -16,7 +16,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.SealedBlobs;
-import io.ibid.peer.transport.login.LoginStore;
+import io.ibid.runtime.login.LoginStore;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.ibid.web.disk;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.transport.login.LoginStore;
+import io.ibid.runtime.login.LoginStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,7 +7,7 @@ import io.ibid.core.query.execution.Schema;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.StatementRun;
+import io.ibid.runtime.statement.StatementRun;
 import io.ibid.web.engine.Call;
 import java.util.ArrayDeque;
 import java.util.HashMap;

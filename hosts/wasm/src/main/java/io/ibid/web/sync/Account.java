@@ -10,7 +10,7 @@ import io.ibid.peer.transport.login.KeptLogins;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.LoginState;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ibid.web.sync;
 
 import io.ibid.peer.transport.login.LoginProtocol;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.web.engine.Loop;
 import java.net.URI;
 import java.util.Locale;

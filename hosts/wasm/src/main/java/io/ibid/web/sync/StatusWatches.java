@@ -4,7 +4,7 @@ import io.ibid.core.env.Timers.Timer;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.sync.Acknowledgements;
+import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.web.engine.Call;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;

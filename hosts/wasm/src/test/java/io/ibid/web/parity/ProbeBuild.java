@@ -2,6 +2,7 @@ package io.ibid.web.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.web.compiler.WasmCompiler;
@@ -35,13 +36,13 @@ final class ProbeBuild implements AutoCloseable {
 
     /** Takes the test classes of core and simulation from the same build. */
     ProbeBuild(List<String> classNames, Path classes) throws Exception {
-        List<Path> tests = List.of(testsOf("core"), testsOf("simulation"));
+        List<Path> tests = List.of(testsOf("engine/core"), testsOf("dev/simulation"));
         originals = loader(tests, Probe.class.getClassLoader());
         for (String name : classNames) {
             Case.allOf(originals.loadClass(name)).forEach(cases::add);
         }
         ProbeClasses writer = new ProbeClasses(classes, cases);
-        Path core = testsOf("core").resolveSibling("classes");
+        Path core = testsOf("engine/core").resolveSibling("classes");
         writer.add(tests.get(0), type -> type.startsWith("io/ibid/") && Files.exists(core.resolve(type + ".class")));
         writer.add(
                 tests.get(1).resolve("io/ibid/simulation/disk"),
@@ -62,7 +63,7 @@ final class ProbeBuild implements AutoCloseable {
 
     private Path testsOf(String module) {
         Path web = Path.of("").toAbsolutePath();
-        return web.resolveSibling(module).resolve(web.relativize(ownTests));
+        return Checkout.ROOT.resolve(module).resolve(web.relativize(ownTests));
     }
 
     private static Path locationOf(Class<?> type) throws Exception {

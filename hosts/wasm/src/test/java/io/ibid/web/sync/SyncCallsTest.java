@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.login.RenewalSchedule;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.peer.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
+import static io.ibid.runtime.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

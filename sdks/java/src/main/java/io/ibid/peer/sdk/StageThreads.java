@@ -1,6 +1,6 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.peer.threshold.SdkThreshold.STAGE_THREADS;
+import static io.ibid.runtime.threshold.SdkThreshold.STAGE_THREADS;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
-import static io.ibid.peer.threshold.SdkThreshold.PIPELINED_WRITES;
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
 
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.thread.StatementThread;

@@ -41,7 +41,9 @@ public final class UserObjects {
                 .enable(SerializationFeature.FAIL_ON_SELF_REFERENCES)
                 .addModule(new SimpleModule().setSerializerModifier(new OwnClasses()))
                 .addModules(kotlinSupport())
-                .addModules(Host.current().jacksonModules())
+                .addModules(Host.current().jacksonModules().stream()
+                        .map(Module.class::cast)
+                        .toList())
                 .build();
     }
 

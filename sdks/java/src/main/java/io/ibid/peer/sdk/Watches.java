@@ -1,6 +1,6 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.platform.AboveApi26;

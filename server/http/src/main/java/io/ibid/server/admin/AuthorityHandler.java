@@ -2,10 +2,10 @@ package io.ibid.server.admin;
 
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.peer.Release;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
+import io.ibid.runtime.version.Release;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.auth.KeyRotation;

@@ -4,7 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;

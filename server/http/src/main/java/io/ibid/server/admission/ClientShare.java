@@ -6,7 +6,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
 import io.ibid.core.value.ParseBudget;
-import io.ibid.peer.runtime.statement.ResourceShare;
+import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.http.BodyMemory;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;

@@ -3,7 +3,7 @@ package io.ibid.server.admission;
 import static io.ibid.server.threshold.ServerThreshold.CONTENDED_TIME_SLICE_MS;
 import static io.ibid.server.threshold.ServerThreshold.TIME_SLICE_MS;
 
-import io.ibid.peer.runtime.statement.ResourceShare;
+import io.ibid.runtime.statement.ResourceShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package io.ibid.server.admission;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.statement.ResourceShare;
 import io.ibid.peer.runtime.statement.WriteLockTimeout;
+import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.http.Limit;
 import java.util.HashMap;
 import java.util.Map;

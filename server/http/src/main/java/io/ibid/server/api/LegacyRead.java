@@ -4,7 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Row;
 import io.ibid.server.http.Spool;

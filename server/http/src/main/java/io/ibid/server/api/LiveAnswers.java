@@ -6,7 +6,7 @@ import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.runtime.statement.Execution;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;

@@ -1,9 +1,9 @@
 package io.ibid.server.auth;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.Release;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.AccessRule;
+import io.ibid.runtime.statement.AccessRule;
+import io.ibid.runtime.version.Release;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Route;

@@ -1,6 +1,6 @@
 package io.ibid.server.metrics;
 
-import io.ibid.peer.Release;
+import io.ibid.runtime.version.Release;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,7 +1,7 @@
 package io.ibid.server.routing;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.peer.runtime.statement.AccessRule;
+import io.ibid.runtime.statement.AccessRule;
 import io.ibid.server.http.Failure;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;

@@ -1,7 +1,7 @@
 package io.ibid.server.routing;
 
-import io.ibid.peer.runtime.statement.AccessRule;
-import io.ibid.peer.runtime.statement.Caller;
+import io.ibid.runtime.statement.AccessRule;
+import io.ibid.runtime.statement.Caller;
 import java.util.Locale;
 
 /** What a credential may do. Each role includes the ones before it. */

@@ -1,8 +1,8 @@
 package io.ibid.server.routing;
 
 import io.helidon.http.Method;
-import io.ibid.peer.runtime.statement.AccessRule;
-import io.ibid.peer.runtime.statement.AccessRules;
+import io.ibid.runtime.statement.AccessRule;
+import io.ibid.runtime.statement.AccessRules;
 import io.ibid.server.http.Failure;
 
 /**

@@ -18,7 +18,7 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.admission.Admission;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.database.Databases;

@@ -15,7 +15,7 @@ class SettingDescriptionsTest {
 
     @Test
     void the_server_describes_each_setting_as_the_manual_does() throws IOException {
-        List<String> manual = ROW.matcher(Files.readString(Path.of("../docs/reference/settings.md")))
+        List<String> manual = ROW.matcher(Files.readString(Path.of("../../docs/reference/settings.md")))
                 .results()
                 .map(row -> row.group(1) + " = " + row.group(2).replaceAll(LINK, "$1"))
                 .toList();

@@ -5,7 +5,7 @@ import static io.ibid.server.threshold.ServerThreshold.TIME_SLICE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
-import io.ibid.peer.runtime.statement.ResourceShare.Turn;
+import io.ibid.runtime.statement.ResourceShare.Turn;
 import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;

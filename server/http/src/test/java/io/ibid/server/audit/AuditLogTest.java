@@ -10,7 +10,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
 import java.io.IOException;

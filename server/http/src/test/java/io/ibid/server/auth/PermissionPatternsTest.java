@@ -24,7 +24,7 @@ final class PermissionPatternsTest {
 
     @Test
     void each_step_has_the_outcome_that_the_page_states(@TempDir Path folder) throws Exception {
-        String page = Files.readString(Path.of("../docs/guide/permission-patterns.md"));
+        String page = Files.readString(Path.of("../../docs/guide/permission-patterns.md"));
         String permissions = page.split("```(json)?\n", -1)[1];
         List<MatchResult> steps = STEP.matcher(page).results().toList();
         assertThat(steps)

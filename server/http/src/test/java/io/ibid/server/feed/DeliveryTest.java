@@ -8,7 +8,7 @@ import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
 import io.ibid.testkit.Wait;

@@ -68,7 +68,7 @@ final class OpenApiTest {
 
     @Test
     void the_manual_lists_every_route_with_its_role() throws Exception {
-        List<String> manual = Files.readAllLines(Path.of("..", "docs", "reference", "http.md"));
+        List<String> manual = Files.readAllLines(Path.of("../..", "docs", "reference", "http.md"));
         for (Operation operation : client.document.operations()) {
             if (!operation.node().at("/tags/0").asText().equals("aliases")) {
                 String role = "| `" + operation.role().text() + "` |";

@@ -3,7 +3,7 @@ package io.ibid.transfer.client;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.runtime.statement.Execution;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.statement.Caller;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.statement.ExecuteOptions;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 

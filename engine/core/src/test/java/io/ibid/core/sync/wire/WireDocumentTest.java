@@ -21,7 +21,7 @@ class WireDocumentTest {
         List<byte[]> frames = new ArrayList<>();
         StringBuilder digits = new StringBuilder();
         boolean isWithin = false;
-        for (String line : Files.readAllLines(Path.of("../docs/internals/wire.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/internals/wire.md"))) {
             if (line.equals("```bytes")) {
                 isWithin = true;
             } else if (isWithin && (line.isEmpty() || line.equals("```"))) {

@@ -3,8 +3,8 @@ package io.ibid.peer.discovery.mdns;
 import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_INTERFACES;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.runtime.sync.LanStatus;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -76,8 +76,8 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
         return device.getName();
     }
 
-    Discovery.Network status(boolean hearsItself, @Nullable String error) {
-        return new Discovery.Network(
+    LanStatus.Network status(boolean hearsItself, @Nullable String error) {
+        return new LanStatus.Network(
                 name(),
                 addresses.stream().anyMatch(InetAddress::isLoopbackAddress),
                 addresses.stream().map(InetAddress::getHostAddress).toList(),

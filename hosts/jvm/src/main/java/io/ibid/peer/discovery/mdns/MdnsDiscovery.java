@@ -6,6 +6,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.peer.platform.Threads;
+import io.ibid.runtime.sync.LanStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Selector;
@@ -41,7 +42,7 @@ public final class MdnsDiscovery implements Discovery {
     /** Wall time, because the monotonic clock of some systems stands still during sleep. Discovery thread only. */
     private long lastScanWallMs = System.currentTimeMillis();
 
-    private volatile List<Network> networks;
+    private volatile List<LanStatus.Network> networks;
     private volatile long wantedIntervalMs = SCAN_INTERVAL_MS;
     private volatile boolean closed;
 
@@ -170,7 +171,7 @@ public final class MdnsDiscovery implements Discovery {
     }
 
     @Override
-    public List<Network> networks() {
+    public List<LanStatus.Network> networks() {
         return networks;
     }
 

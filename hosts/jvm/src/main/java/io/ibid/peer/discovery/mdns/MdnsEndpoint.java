@@ -2,6 +2,7 @@ package io.ibid.peer.discovery.mdns;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;
+import io.ibid.runtime.sync.LanStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
@@ -42,7 +43,7 @@ final class MdnsEndpoint {
         return local;
     }
 
-    Discovery.Network status() {
+    LanStatus.Network status() {
         return local.status(
                 protocol.hearsItself(), canSend() ? null : sockets.getFirst().error());
     }

@@ -4,7 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.transport.login.LoginStore;
+import io.ibid.runtime.login.LoginStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,9 @@ import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.StatementRun;
 import java.util.function.Function;
 
 /**

@@ -5,11 +5,11 @@ import static io.ibid.core.store.record.DocumentKey.SMALL_PEER_INFO;
 
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.statement.Statements;
-import io.ibid.peer.runtime.statement.TransactionOptions;
-import io.ibid.peer.runtime.statement.TransactionScope;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
+import io.ibid.runtime.statement.TransactionOptions;
+import io.ibid.runtime.statement.TransactionScope;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

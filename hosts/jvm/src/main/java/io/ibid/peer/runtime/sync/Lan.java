@@ -10,17 +10,18 @@ import io.ibid.core.settings.ListedPeer;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.discovery.LanStatus;
-import io.ibid.peer.discovery.LanStatus.State;
 import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
 import io.ibid.peer.platform.Threads;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.sync.Addresses;
+import io.ibid.runtime.sync.LanStatus;
+import io.ibid.runtime.sync.LanStatus.State;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class Lan {
 
     private static final long RECONCILE_INTERVAL_MS = 1_000;
     private static final String HEARD = "mdns";
-    private static final String REMEMBERED = SyncControl.REMEMBERED_SOURCE;
+    private static final String REMEMBERED = Addresses.REMEMBERED_SOURCE;
     private static final String LISTED = "setting";
 
     /**

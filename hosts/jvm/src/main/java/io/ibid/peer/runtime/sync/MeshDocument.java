@@ -18,6 +18,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.sync.PresenceJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

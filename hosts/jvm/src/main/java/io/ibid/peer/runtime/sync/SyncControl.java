@@ -12,11 +12,8 @@ import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.value.Value;
-import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.radio.RadioContext;
-import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.radio.RadioMode;
-import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.radio.RadioTransport;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.runtime.thread.SystemClock;
@@ -26,13 +23,22 @@ import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.stream.TcpConnection;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.TrustedCertificates;
-import io.ibid.transports.DittoRadio;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.sync.Acknowledgements;
+import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.ConnectionQuestion;
+import io.ibid.runtime.sync.LanStatus;
+import io.ibid.runtime.sync.PublishedLogin;
+import io.ibid.runtime.sync.Subscription;
+import io.ibid.runtime.sync.SyncState;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -54,9 +60,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl implements SyncState {
-    /** The source of the candidates that an earlier run has met, and that may be long gone. */
-    public static final String REMEMBERED_SOURCE = "remembered";
-
     /** A loop that has ended runs no more tasks, so a wait for one looks at the phase this often. */
     private static final long CLOSE_CHECK_MS = 100;
 
@@ -435,13 +438,13 @@ public final class SyncControl implements SyncState {
     }
 
     /** Gives this database a Bluetooth driver of its own; null returns to the platform's. */
-    public void setRadio(DittoRadio.@Nullable Driver driver) {
+    public void setRadio(Radio.@Nullable Driver driver) {
         radio(RadioKind.BLUETOOTH).setDriver(driver);
     }
 
     /** Radios are off by default. Turning one off closes only its own links. */
     public void setRadioEnabled(RadioKind kind, boolean isEnabled) {
-        radio(kind).configure(isEnabled ? RadioMode.REQUESTED : RadioMode.OFF, DittoRadio.Settings.DEFAULT);
+        radio(kind).configure(isEnabled ? RadioMode.REQUESTED : RadioMode.OFF, Radio.Settings.DEFAULT);
     }
 
     public RadioTransport radio(RadioKind kind) {

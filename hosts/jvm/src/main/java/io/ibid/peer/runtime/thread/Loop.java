@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime.thread;
 
-import static io.ibid.peer.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
+import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;

@@ -1,8 +1,8 @@
 package io.ibid.peer.runtime.thread;
 
-import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
-import static io.ibid.peer.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
-import static io.ibid.peer.threshold.SdkThreshold.SLOW_LISTENER_NS;
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
+import static io.ibid.runtime.threshold.SdkThreshold.SLOW_LISTENER_NS;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

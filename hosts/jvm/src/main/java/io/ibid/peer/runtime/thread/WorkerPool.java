@@ -1,7 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
-import static io.ibid.peer.threshold.SdkThreshold.CLOSE_WORKERS_MS;
-import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_WORKERS_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;

@@ -1,9 +1,9 @@
 package io.ibid.peer.transport.http;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.runtime.link.ConnectionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

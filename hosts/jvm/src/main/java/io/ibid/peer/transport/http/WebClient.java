@@ -1,8 +1,8 @@
 package io.ibid.peer.transport.http;
 
-import io.ibid.peer.Release;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.version.Release;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;

@@ -4,6 +4,8 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_READ_BUFFER_BYTES;
 
 import io.ibid.core.env.ConnectionFailure;
+import io.ibid.runtime.link.FrameCodec;
+import io.ibid.runtime.link.FrameException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

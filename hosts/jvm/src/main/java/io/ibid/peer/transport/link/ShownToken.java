@@ -2,7 +2,7 @@ package io.ibid.peer.transport.link;
 
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -17,6 +17,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.runtime.link.FrameCodec;
+import io.ibid.runtime.link.FrameException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ibid.peer.transport.login;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.login.HandlerDeadline.Verdict;
-import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.runtime.link.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.LoginCredential;
 import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.runtime.login.LoginCredential;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -11,10 +11,11 @@ import io.ibid.peer.transport.http.HttpConnection;
 import io.ibid.peer.transport.http.Response;
 import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.stream.InflowMeter;
+import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.runtime.link.ServerAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -50,7 +51,7 @@ public final class LoginClient {
      * @param isObeyed whether the revocations of an authority apply to this device
      */
     Login login(ServerAddress server, String provider, String token, Predicate<PeerKey> isObeyed) throws IOException {
-        server.requireSafe();
+        Loopback.requireUnlessSecure(server);
         RevocationStore store = revocations;
         Value.Struct response;
         try (HttpConnection connection = client.newConnection()) {

@@ -3,13 +3,14 @@ package io.ibid.peer.transport.stream;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.runtime.sync.Addresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
 /** A byte stream to one other peer, which the application provides. */
 public record CustomTransport(String name, LinkProfile profile, Opener opener) {
-    private static final String PREFIX = "stream:";
+    private static final String PREFIX = Addresses.STREAM_PREFIX;
 
     /** @throws IbidException {@code validation/invalid} for a malformed name */
     public CustomTransport {

@@ -6,6 +6,7 @@ import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.runtime.link.ConnectionException;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import static io.ibid.core.threshold.TransportThreshold.STREAM_QUEUE_PACKETS;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.peer.platform.Threads;
+import io.ibid.runtime.link.ConnectionException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.ibid.peer.transport.tls;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.runtime.link.ConnectionException;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.login.LoginCredential;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;

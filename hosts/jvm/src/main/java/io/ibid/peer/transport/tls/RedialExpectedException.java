@@ -1,7 +1,7 @@
 package io.ibid.peer.transport.tls;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.runtime.link.ConnectionException;
 
 /**
  * Ends the first of the two connections of a {@linkplain LegacyDiallers peer of an earlier release}. Nothing has

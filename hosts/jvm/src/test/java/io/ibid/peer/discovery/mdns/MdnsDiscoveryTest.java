@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.runtime.sync.LanStatus;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -61,7 +62,7 @@ public final class MdnsDiscoveryTest {
         }
 
         String awaitName() throws InterruptedException {
-            Wait.until(() -> discovery.networks().stream().anyMatch(Discovery.Network::hearsItself));
+            Wait.until(() -> discovery.networks().stream().anyMatch(LanStatus.Network::hearsItself));
             return names.getFirst();
         }
 

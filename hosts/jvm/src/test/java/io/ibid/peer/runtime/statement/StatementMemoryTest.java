@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.runtime.statement.MemoryContention;
+import io.ibid.runtime.statement.StatementMemory;
 import org.junit.jupiter.api.Test;
 
 class StatementMemoryTest {

@@ -8,7 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

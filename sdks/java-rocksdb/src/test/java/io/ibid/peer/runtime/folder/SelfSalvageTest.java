@@ -8,7 +8,7 @@ import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;

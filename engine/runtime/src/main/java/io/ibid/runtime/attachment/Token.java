@@ -1,0 +1,26 @@
+package io.ibid.runtime.attachment;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/** An attachment's token, as an application passes it to the SDK. */
+public record Token(AttachmentId id, long length, Value.Struct metadata) {
+    /** Null if the value is no token. Its {@code metadata} may be missing. */
+    public static @Nullable Token parse(Value value) {
+        if (value instanceof Value.Struct fields
+                && fields.get("id") instanceof Value.Text(String text)
+                && fields.get("len") instanceof Value.Int(long length)
+                && length >= 0) {
+            AttachmentId id = AttachmentId.parse(text);
+            Value metadata = fields.get("metadata");
+            if (id != null && metadata instanceof Value.Struct noted) {
+                return new Token(id, length, noted);
+            }
+            if (id != null && (metadata instanceof Value.Missing || metadata instanceof Value.Null)) {
+                return new Token(id, length, Value.Struct.EMPTY);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,43 @@
+package io.ibid.runtime.device;
+
+import static io.ibid.runtime.threshold.SdkThreshold.RECENT_ERRORS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.logging.Excerpt;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** The last errors in the log of this process, for those who cannot see the log. Any thread. */
+final class RecentErrors implements Logs.Errors {
+    /** The only one: all databases of a process share its log. */
+    static final RecentErrors INSTANCE = new RecentErrors();
+
+    private final Deque<Value> errors = new ArrayDeque<>();
+
+    private RecentErrors() {}
+
+    @Override
+    public void happened(String logger, String message) {
+        Value error = Value.Struct.builder()
+                .put("timestamp", Value.of(Instant.now().toString()))
+                .put("target", Value.of(logger))
+                .put("message", Value.of(Excerpt.of(message)))
+                .build();
+        synchronized (errors) {
+            while (RECENT_ERRORS.isReachedBy(errors.size())) {
+                errors.removeFirst();
+            }
+            errors.addLast(error);
+        }
+    }
+
+    /** The latest last. */
+    Value latest() {
+        synchronized (errors) {
+            return new Value.Array(List.copyOf(errors));
+        }
+    }
+}

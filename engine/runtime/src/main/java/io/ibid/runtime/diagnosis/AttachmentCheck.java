@@ -1,0 +1,37 @@
+package io.ibid.runtime.diagnosis;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.store.image.BlobTable;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Names the attachment contents that a server lacks and is not fetching, and an object store that cannot take them. A
+ * device fetches on demand, so it lacks none.
+ */
+final class AttachmentCheck {
+    private AttachmentCheck() {}
+
+    static List<Finding> findings(Database database, boolean isServer) {
+        long missing = isServer ? database.attachments().missing().countIdle() : 0;
+        Blobs blobs = database.attachments().blobs();
+        String outage = blobs.outage();
+        List<Finding> findings = new ArrayList<>();
+        if (outage != null) {
+            findings.add(new Finding(
+                    Cause.OBJECT_STORE, "The object store fails, so large attachments wait (" + outage + ")."));
+        } else if (missing > 0 && !blobs.keepsFiles()) {
+            findings.add(new Finding(
+                    Cause.OBJECT_STORE,
+                    "This cluster has no object store, so it refuses attachments of more than "
+                            + BlobTable.CONTENT_BYTES_MAX + " bytes."));
+        }
+        if (missing > 0) {
+            findings.add(new Finding(
+                    Cause.ATTACHMENTS_MISSING,
+                    "Documents refer to attachments that this server lacks and is not receiving: " + missing + "."));
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,90 @@
+package io.ibid.runtime.diagnosis;
+
+import java.util.Locale;
+
+/**
+ * Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public:
+ * docs/reference/diagnosis.md lists them.
+ */
+public enum Cause {
+    STORAGE_FAILED(
+            "Free disk space; writes and sync then resume by themselves. If the disk is damaged, or files were removed or moved, repair that and restart the peer."),
+    STORE_DAMAGED(
+            "Stop this peer, and run ibid check --salvage --data FOLDER on its folder, or restore the folder from a backup."),
+    SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
+    NO_TRANSPORT(
+            "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
+    WRONG_CLOCK("Correct the clock that is wrong."),
+    LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
+    LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
+    LOGIN_REJECTED("Check the provider and the token with which the device logs in (--login, --dev-token)."),
+    NO_CREDENTIAL("Give all peers the same key from ibid keygen with --shared-key, or let them log in at a server."),
+    OTHER_KEY("Start all peers with the same --shared-key, or let all log in at the same server and database."),
+    OTHER_DATABASE("Start all peers with the same database id (--database)."),
+    OTHER_SYNC_GROUP("Give the peers that should sync the same sync group (--sync-group)."),
+    COPIED_DEVICE("Delete ditto_auth in the copied folder, so that the copy gets a device key of its own."),
+    UNTRUSTED_SERVER("Trust the server's CA with --ca FILE, and connect by a name that its certificate is valid for."),
+    SERVER_UNREACHABLE("Check the URL, that the server is running, and that no firewall blocks its port."),
+    PORT_BLOCKED(
+            "Check that the remote peer is running and listens on this port, and that no firewall blocks the port."),
+    WRONG_ADDRESS(
+            "Correct the address: a peer is HOST:PORT of its --listen, and a server is the URL of its HTTP port."),
+    INCOMPATIBLE_PEER("Upgrade the older of the two peers."),
+    CONNECTION_DENIED("Let the connection request handler allow this peer, if it should have access."),
+    AT_CAPACITY(
+            "Raise mesh_chooser_max_wlan_connections (for Bluetooth, mesh_chooser_max_active_ble_clients), or connect the peer by a configured address, which does not count."),
+    CONNECTION_FAILED("The logs of both peers have the details."),
+    DISCOVERY_FAILED(
+            "Connect the device to a network that IBID_LAN_INTERFACES allows, and free the port of tcp_server_bind_mdns_server_port."),
+    MULTICAST_BLOCKED("Allow UDP port 5353 in the firewall, or list the other peers in transports_discovered_peers."),
+    NO_PEER_FOUND(
+            "Start another peer on this network. If one is running, allow multicast (UDP port 5353) in the access point and the"
+                    + " firewalls, or list the other peers in transports_discovered_peers."),
+    NO_RADIO_DRIVER(
+            "On Linux, add io.ibid:ibid-bluez and do not set IBID_BLUETOOTH_ADAPTER to none. On Android, add io.ibid:ibid-android."
+                    + " Other systems need a driver of your own, passed to sync.setRadio."),
+    NO_RADIO_ADAPTER("Plug in an adapter, or disable this transport."),
+    RADIO_OFF("Switch the radio on."),
+    RADIO_NOT_PERMITTED("Grant the app the permissions to scan, advertise and connect."),
+    RADIO_UNAVAILABLE("The radio retries by itself. If this lasts, switch it off and on."),
+    RADIO_LINK_FAILED(
+            "Move the devices closer together, and disconnect other accessories from both: an adapter holds only a few links."),
+    OUT_OF_RANGE(
+            "Move closer to another peer, and check that it syncs with its radio on. The two then connect by themselves."),
+    ONLY_STRANGERS(
+            "Give the peers that should sync the same --shared-key or server, the same --database and the same --sync-group."),
+    RADIO_UNSTABLE("Change the setting of the system that cuts links."),
+    RADIO_TRACKABLE("Change the setting of the system that reveals the device."),
+    CONNECTING("Ask again in a few seconds."),
+    NO_SUBSCRIPTION(
+            "Subscribe to the documents that the peer needs, with --subscribe \"SELECT * FROM collection\" or sync.registerSubscription."),
+    NARROW_RELAY("Subscribe the relay to the whole collection, or connect the two ends directly."),
+    RELAY_NOT_PERMITTED(
+            "Connect the two ends directly, by a configured address or by discovery, or give the devices of each shop a sync group of their own."),
+    SYNC_SCOPE(
+            "If the collection should sync, remove it from user_collection_sync_scopes on the peer that withholds it."),
+    PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
+    UNDELIVERED_WORK(
+            "Log in as its author with the permission to write it, or give it up with DELETE FROM system:undelivered."),
+    OBJECT_STORE(
+            "Start every server of the cluster with an --object-store that it can reach. Devices keep large attachments until then, and deliver them by themselves."),
+    ATTACHMENTS_MISSING(
+            "Connect the devices that created them. system:missing_attachments lists them with their documents; remove the tokens of those that are lost."),
+    DOCUMENTS_SET_ASIDE("system:sync_degradations lists the documents, each with its remedy."),
+    DATA_LOST("Read system:losses, enter lost work again, and then dismiss the rows with DELETE FROM system:losses.");
+
+    private final String remedy;
+
+    Cause(String remedy) {
+        this.remedy = remedy;
+    }
+
+    /** The {@code cause} in {@code system:sync_diagnosis}. */
+    public String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    String remedy() {
+        return remedy;
+    }
+}

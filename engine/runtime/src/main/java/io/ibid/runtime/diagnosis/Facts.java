@@ -1,0 +1,72 @@
+package io.ibid.runtime.diagnosis;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.CandidateStatus;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.threshold.DiagnosisThreshold;
+import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.sync.LanStatus;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * All that the checks may know.
+ *
+ * @param collections the user collections that have or had documents here
+ * @param names a remote peer as a sentence names it
+ */
+record Facts(
+        PeerKey self,
+        boolean isServer,
+        boolean isListening,
+        OwnLogin login,
+        long syncGroup,
+        List<String> collections,
+        SyncFacts sync,
+        PresenceGraph graph,
+        List<CandidateStatus> candidates,
+        LanStatus lan,
+        List<RadioStatus> radios,
+        Function<PeerKey, String> names) {
+
+    enum OwnLogin {
+        /** The login is valid, the peer has a shared key, or it has never logged in. */
+        NO_DEFECT,
+        EXPIRED,
+        /** The server has stopped accepting the login before its expiry. */
+        REVOKED
+    }
+
+    String name(PeerKey peer) {
+        return names.apply(peer);
+    }
+
+    boolean isNeighbour(PeerKey peer) {
+        return sync.neighbours().stream()
+                .anyMatch(neighbour -> neighbour.peer().peerKey().equals(peer));
+    }
+
+    /** Whether the peer is connected to this one, directly or through relays. */
+    boolean isInMesh(PeerKey peer) {
+        return isNeighbour(peer) || graph.member(peer) != null;
+    }
+
+    /** Whether sync has run so briefly that it is normal to have discovered nobody. */
+    boolean isFirstSearch() {
+        return !DiagnosisThreshold.FIRST_SEARCH_MS.isReachedBy(sync.runningMs());
+    }
+
+    /** Whether this peer listens, dials or searches by any other means than a radio. */
+    boolean usesNetwork() {
+        return isServer
+                || isListening
+                || !sync.addresses().isEmpty()
+                || lan.state() != LanStatus.State.DISABLED
+                || lan.port() != 0;
+    }
+
+    boolean isAlone() {
+        return sync.neighbours().isEmpty();
+    }
+}

@@ -1,0 +1,79 @@
+package io.ibid.runtime.diagnosis;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.value.Value;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One reason why something does not sync.
+ *
+ * @param message one sentence
+ * @param peer the remote peer concerned; null if that is this peer itself, or unknown
+ * @param ownRemedy replaces the remedy of the cause
+ */
+record Finding(
+        Cause cause,
+        String message,
+        @Nullable PeerKey peer,
+        @Nullable String address,
+        @Nullable String collection,
+        @Nullable String ownRemedy) {
+
+    Finding(
+            Cause cause,
+            String message,
+            @Nullable PeerKey peer,
+            @Nullable String address,
+            @Nullable String collection) {
+        this(cause, message, peer, address, collection, null);
+    }
+
+    Finding(Cause cause, String message) {
+        this(cause, message, null, null, null);
+    }
+
+    Finding withPeer(@Nullable PeerKey other) {
+        return new Finding(cause, message, other, address, collection, ownRemedy);
+    }
+
+    Finding withCollection(String other) {
+        return new Finding(cause, message, peer, address, other, ownRemedy);
+    }
+
+    Finding withMessage(String other) {
+        return new Finding(cause, other, peer, address, collection, ownRemedy);
+    }
+
+    Finding withRemedy(String other) {
+        return new Finding(cause, message, peer, address, collection, other);
+    }
+
+    /** Stays the same for as long as the finding lasts, so that an observer can tell new findings from old ones. */
+    String id() {
+        // A driver may report several problems of one kind, which differ only in their words.
+        String variant = ownRemedy == null ? null : Integer.toHexString(message.hashCode());
+        return Stream.of(cause.code(), peer, address, collection, variant)
+                .filter(Objects::nonNull)
+                .map(Object::toString)
+                .collect(Collectors.joining("/"));
+    }
+
+    Value.Struct row() {
+        return Value.Struct.builder()
+                .put("_id", Value.of(id()))
+                .put("cause", Value.of(cause.code()))
+                .put("peer", textOrNull(peer))
+                .put("address", textOrNull(address))
+                .put("collection", textOrNull(collection))
+                .put("message", Value.of(message))
+                .put("remedy", Value.of(ownRemedy == null ? cause.remedy() : ownRemedy))
+                .build();
+    }
+
+    private static Value textOrNull(@Nullable Object value) {
+        return value == null ? Value.NULL : Value.of(value.toString());
+    }
+}

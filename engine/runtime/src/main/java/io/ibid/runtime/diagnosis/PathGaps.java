@@ -1,0 +1,325 @@
+package io.ibid.runtime.diagnosis;
+
+import io.ibid.core.auth.IdSet;
+import io.ibid.core.auth.Rights;
+import io.ibid.core.auth.RuleSummary;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.Connection;
+import io.ibid.core.mesh.KnownRights;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.mesh.SubscriptionSummary;
+import io.ibid.core.mesh.Topic;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.settings.SyncScope;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the pairs of peers in one presence graph that have documents for each other, and no path on which every relay
+ * subscribes to those documents and may pass them on. It finds a gap if this peer is one of its ends, or its relay.
+ *
+ * <p>It reports only what is certain. Two conditions cannot be compared by their hashes, so a filtered subscription
+ * counts as too narrow only if an end takes the whole collection. A relay counts as carrying everything if its
+ * subscriptions or rights are unknown, or if its rules cannot be compared with those of the ends.
+ */
+final class PathGaps {
+
+    /** Why a relay does not carry the documents. */
+    enum Obstacle {
+        NO_SUBSCRIPTION,
+        FILTERED_SUBSCRIPTION,
+        PERMISSIONS
+    }
+
+    /** A null key stands for the servers. */
+    record Ends(@Nullable PeerKey one, @Nullable PeerKey other, String collection) {}
+
+    record Gap(Ends ends, PeerKey relay, Obstacle obstacle) {}
+
+    /** How much of a collection a peer subscribes to, in ascending order. */
+    private enum Interest {
+        NONE,
+        /** It has documents of the collection, and no subscription. */
+        OFFERS,
+        FILTERED,
+        WHOLE,
+        UNKNOWN
+    }
+
+    /** A device, or all servers together. */
+    private static final class Node {
+        /** Null for the servers. */
+        final @Nullable PeerKey key;
+
+        final Function<String, Interest> interest;
+        final KnownRights known;
+        final List<Node> links = new ArrayList<>();
+
+        Node(@Nullable PeerKey key, Function<String, Interest> interest, KnownRights known) {
+            this.key = key;
+            this.interest = interest;
+            this.known = known;
+        }
+
+        Rights rights() {
+            return Objects.requireNonNullElse(known.rights(), Rights.ALL);
+        }
+    }
+
+    private final Facts facts;
+    private final Node server = new Node(null, collection -> Interest.WHOLE, KnownRights.UNRESTRICTED);
+    private final Node self;
+    private final Map<PeerKey, Node> nodes = new LinkedHashMap<>();
+    private final List<Gap> gaps = new ArrayList<>();
+
+    private PathGaps(Facts facts, PresenceGraph graph) {
+        this.facts = facts;
+        this.self = facts.isServer()
+                ? server
+                : new Node(
+                        facts.self(),
+                        ownInterests(),
+                        KnownRights.own(Rights.ofLogin(facts.sync().grant())));
+        nodes.put(facts.self(), self);
+        Map<PeerKey, KnownRights> rights = KnownRights.of(graph);
+        for (PresenceGraph.Member member : graph.others()) {
+            KnownRights known = Objects.requireNonNull(rights.get(member.key()));
+            nodes.put(member.key(), new Node(member.key(), name -> interest(member.subscriptions(), name), known));
+        }
+        link(self, graph.connections(), graph.hasServer());
+        for (PresenceGraph.Member member : graph.others()) {
+            link(nodes.getOrDefault(member.key(), self), member.connections(), member.hasServer());
+        }
+    }
+
+    static List<Gap> of(Facts facts, PresenceGraph graph) {
+        SortedSet<String> collections = knownCollections(facts);
+        List<Gap> gaps = new ArrayList<>();
+        // A server may know thousands of shops, each with rights of its own. No path between two of them avoids the
+        // server.
+        for (PresenceGraph part : facts.isServer() ? graph.meshes() : List.of(graph)) {
+            PathGaps search = new PathGaps(facts, part);
+            collections.forEach(search::check);
+            gaps.addAll(search.gaps);
+        }
+        return gaps;
+    }
+
+    /** Presence carries only the hashes of names, so a peer can check the collections that it or a neighbour uses. */
+    private static SortedSet<String> knownCollections(Facts facts) {
+        SortedSet<String> names = new TreeSet<>(facts.collections());
+        facts.sync().subscriptions().forEach(query -> names.add(query.collection()));
+        facts.sync()
+                .neighbours()
+                .forEach(neighbour -> neighbour.subscriptions().forEach(query -> names.add(query.collection())));
+        return names;
+    }
+
+    private Function<String, Interest> ownInterests() {
+        Map<String, Interest> interests = new LinkedHashMap<>();
+        facts.collections().stream()
+                .filter(collection -> facts.sync().scopes().of(collection) == SyncScope.ALL_PEERS)
+                .forEach(collection -> interests.put(collection, Interest.OFFERS));
+        for (SubscriptionQuery query : facts.sync().subscriptions()) {
+            interests.merge(
+                    query.collection(),
+                    query.isUnfiltered() ? Interest.WHOLE : Interest.FILTERED,
+                    (before, added) -> before == Interest.WHOLE ? before : added);
+        }
+        return collection -> interests.getOrDefault(collection, Interest.NONE);
+    }
+
+    private static Interest interest(@Nullable SubscriptionSummary summary, String collection) {
+        if (summary == null) {
+            return Interest.UNKNOWN;
+        }
+        if (summary.subscribesTo(collection)) {
+            return summary.subscribesToAllOf(collection) ? Interest.WHOLE : Interest.FILTERED;
+        }
+        return summary.topics().contains(Topic.offered(collection)) ? Interest.OFFERS : Interest.NONE;
+    }
+
+    private void link(Node node, List<Connection> connections, boolean hasServer) {
+        for (Connection connection : connections) {
+            Node other = nodes.get(connection.peer());
+            if (other != null) {
+                node.links.add(other);
+            }
+        }
+        if (hasServer) {
+            node.links.add(server);
+            server.links.add(node);
+        }
+    }
+
+    /** Checks each set of ids that the rights of some peer name. */
+    private void check(String collection) {
+        int hash = Topic.whole(collection).collection();
+        SortedSet<IdSet> named = new TreeSet<>();
+        for (Node node : nodes.values()) {
+            named.addAll(node.rights().read().of(hash));
+            named.addAll(node.rights().write().of(hash));
+        }
+        for (IdSet ids : named) {
+            new Demand(collection, ids, Interest.FILTERED).check();
+            new Demand(collection, ids, Interest.WHOLE).check();
+        }
+    }
+
+    /** The documents in question: some of a set of ids, or all of them. */
+    private final class Demand {
+        private final String collection;
+        private final int hash;
+        private final IdSet ids;
+        private final Interest least;
+
+        // The searches from the servers, made when first needed.
+        private @Nullable Map<Node, Node> toServer;
+        private @Nullable Map<Node, Node> fromServer;
+
+        Demand(String collection, IdSet ids, Interest least) {
+            this.collection = collection;
+            this.hash = Topic.whole(collection).collection();
+            this.ids = ids;
+            this.least = least;
+        }
+
+        void check() {
+            findGaps(self);
+            if (!isRelayedBy(self)) {
+                self.links.forEach(this::findGaps);
+            }
+        }
+
+        private void findGaps(Node start) {
+            if (!isWantedBy(start) && !isOfferedBy(start)) {
+                return;
+            }
+            blockers(start, this::isRelayedBy).forEach((end, blocker) -> {
+                if (blocker != start) {
+                    Node relay = blockerBetween(start, end, blocker);
+                    relay = relay != null ? relay : blockerBetween(end, start, blocker);
+                    if (relay != null && (start == self || relay == self)) {
+                        addGap(start, relay, end);
+                    }
+                }
+            });
+        }
+
+        /**
+         * Searches from one end, through the peers that relay first. Returns for each node the first peer on its path
+         * that does not relay, or the start if there is none.
+         */
+        private Map<Node, Node> blockers(Node start, Predicate<Node> isRelay) {
+            Map<Node, Node> blockers = new LinkedHashMap<>(Map.of(start, start));
+            Deque<Node> queue = new ArrayDeque<>(List.of(start));
+            while (!queue.isEmpty()) {
+                Node node = queue.removeFirst();
+                Node blocker = blockers.getOrDefault(node, start);
+                if (blocker == start && !isRelay.test(node)) {
+                    blocker = node;
+                }
+                for (Node next : node.links) {
+                    if (blockers.putIfAbsent(next, blocker) != null) {
+                        continue;
+                    }
+                    if (blocker == start && isRelay.test(next)) {
+                        queue.addFirst(next);
+                    } else {
+                        queue.addLast(next);
+                    }
+                }
+            }
+            return blockers;
+        }
+
+        /**
+         * The relay that keeps the sender's documents from the receiver; null if there are none, or if they arrive by
+         * way of a server.
+         *
+         * @param direct the first peer between the two that does not relay
+         */
+        private @Nullable Node blockerBetween(Node sender, Node receiver, Node direct) {
+            if (!needs(receiver, sender)) {
+                return null;
+            }
+            if (toServer == null || fromServer == null) {
+                toServer = blockers(server, this::isRelayedBy);
+                fromServer = blockers(server, this::areSignedEntriesRelayedBy);
+            }
+            if (toServer.get(sender) != server || !receiver.known.isAnnounced()) {
+                return direct;
+            }
+            Node blocker = fromServer.get(receiver);
+            if (blocker == server) {
+                return null;
+            }
+            return areSignedEntriesRelayedBy(direct) ? blocker : direct;
+        }
+
+        /**
+         * What a peer only offers to the server probably matches the filter of its relay, as with a shop's sensor and
+         * its gateway.
+         */
+        private boolean needs(Node receiver, Node sender) {
+            boolean mayMatchFilter = receiver == server && least == Interest.WHOLE && !isSubscribedBy(sender);
+            return isWantedBy(receiver) && isOfferedBy(sender) && !mayMatchFilter;
+        }
+
+        private void addGap(Node one, Node relay, Node other) {
+            Ends ends = new Ends(one.key, other.key, collection);
+            PeerKey key = Objects.requireNonNull(relay.key, "a server relays everything");
+            if (mayCover(relay.rights().read()) && !isSubscribedBy(relay)) {
+                boolean isFiltered = relay.interest.apply(collection) == Interest.FILTERED;
+                gaps.add(new Gap(ends, key, isFiltered ? Obstacle.FILTERED_SUBSCRIPTION : Obstacle.NO_SUBSCRIPTION));
+            } else if (one.known.rights() != null && other.known.rights() != null) {
+                gaps.add(new Gap(ends, key, Obstacle.PERMISSIONS));
+            }
+        }
+
+        private boolean isSubscribedBy(Node node) {
+            return node.interest.apply(collection).compareTo(least) >= 0;
+        }
+
+        private boolean isWantedBy(Node node) {
+            return isSubscribedBy(node)
+                    && node.interest.apply(collection) != Interest.UNKNOWN
+                    && node.rights().read().covers(hash, ids);
+        }
+
+        private boolean isOfferedBy(Node node) {
+            Interest interest = node.interest.apply(collection);
+            return (interest == Interest.OFFERS || (isSubscribedBy(node) && interest != Interest.UNKNOWN))
+                    && node.rights().write().covers(hash, ids);
+        }
+
+        private boolean isRelayedBy(Node node) {
+            return isSubscribedBy(node)
+                    && mayCover(node.rights().read())
+                    && mayCover(node.rights().write());
+        }
+
+        private boolean areSignedEntriesRelayedBy(Node node) {
+            return node.known.isAnnounced()
+                    ? isSubscribedBy(node) && mayCover(node.rights().read())
+                    : isRelayedBy(node);
+        }
+
+        /** False if the rules are known to cover none of the ids or, where all are demanded, only a part. */
+        private boolean mayCover(RuleSummary rules) {
+            return rules.of(hash).stream()
+                    .anyMatch(covered -> !covered.isDisjointFrom(ids)
+                            && (least != Interest.WHOLE || covered.contains(ids) || !ids.contains(covered)));
+        }
+    }
+}

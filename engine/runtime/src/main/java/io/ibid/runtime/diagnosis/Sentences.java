@@ -1,0 +1,49 @@
+package io.ibid.runtime.diagnosis;
+
+import static io.ibid.core.threshold.DiagnosisThreshold.QUOTED_CHARS;
+
+import io.ibid.core.env.PeerKey;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Parts of the findings' sentences. */
+final class Sentences {
+    private static final int KEY_CHARS = 10;
+
+    private Sentences() {}
+
+    /**
+     * Such as {@code peer "till-2" (pkAjEXJ7cn)}. Devices may have equal names, so the beginning of the key is always
+     * there.
+     */
+    static String peer(PeerKey key, @Nullable String deviceName) {
+        String start = key.toString().substring(0, KEY_CHARS);
+        return deviceName == null || deviceName.isEmpty()
+                ? "peer " + start
+                : "peer " + quoted(deviceName) + " (" + start + ")";
+    }
+
+    /** For a name that a remote peer may have chosen. */
+    static String quoted(String name) {
+        return '"' + shortened(name) + '"';
+    }
+
+    static String shortened(String text) {
+        return QUOTED_CHARS.isExceededBy(text.codePointCount(0, text.length()))
+                ? text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS.intValue())) + "..."
+                : text;
+    }
+
+    static String capitalized(String text) {
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
+    }
+
+    /** Rounded to the largest unit of which there are at least two. */
+    static String duration(long ms) {
+        Duration time = Duration.ofMillis(ms).plusSeconds(30);
+        if (time.toDays() >= 2) {
+            return time.toDays() + " days";
+        }
+        return time.toHours() >= 2 ? time.toHours() + " hours" : time.toMinutes() + " minutes";
+    }
+}

@@ -1,0 +1,169 @@
+package io.ibid.runtime.diagnosis;
+
+import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.mesh.GraphHistory;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.sync.SyncState;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code system:sync_diagnosis}: one row for each reason why something does not sync, and none if all is well. Any
+ * thread but the loop's.
+ */
+public final class SyncDiagnosis implements SystemCollection {
+    private final Database database;
+    private final SyncState sync;
+    private final boolean isServer;
+    private final Map<Cause, String> remedies;
+
+    /** @param remedies replace those that do not apply to this platform */
+    public SyncDiagnosis(Database database, SyncState sync, boolean isServer, Map<Cause, String> remedies) {
+        this.database = database;
+        this.sync = sync;
+        this.isServer = isServer;
+        this.remedies = remedies;
+    }
+
+    @Override
+    public String name() {
+        return "sync_diagnosis";
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        Map<Cause, Map<String, Finding>> byCause = new EnumMap<>(Cause.class);
+        for (Finding finding : findings()) {
+            byCause.computeIfAbsent(finding.cause(), first -> new LinkedHashMap<>())
+                    .putIfAbsent(finding.id(), finding);
+        }
+        return byCause.values().stream()
+                .flatMap(alike -> limited(List.copyOf(alike.values())).stream())
+                .map(this::row)
+                .toList();
+    }
+
+    private Value.Struct row(Finding finding) {
+        String remedy = remedies.get(finding.cause());
+        return remedy == null ? finding.row() : finding.row().with("remedy", Value.of(remedy));
+    }
+
+    /** A server may find the same cause on thousands of devices. The last finding that is listed counts the others. */
+    private static List<Finding> limited(List<Finding> alike) {
+        List<Finding> listed = new ArrayList<>(alike.subList(0, FINDINGS_PER_CAUSE.cap(alike.size())));
+        if (listed.size() < alike.size()) {
+            Finding last = listed.removeLast();
+            listed.add(last.withMessage(last.message() + " Similar findings that are not listed: "
+                    + (alike.size() - listed.size() - 1) + "."));
+        }
+        return listed;
+    }
+
+    private List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            findings.addAll(syncFindings());
+            findings.addAll(LossCheck.findings(database));
+        } catch (IbidException failure) {
+            // The damage that stops a check is itself the finding.
+            if (failure.code() != ErrorCode.STORE_CORRUPT
+                    || database.damageWatch().damage() == null) {
+                throw failure;
+            }
+        }
+        findings.addAll(LossCheck.damage(database));
+        return findings;
+    }
+
+    private List<Finding> syncFindings() {
+        database.writer().verifyFiles();
+        Throwable failure = database.writer().readOnlyCause();
+        if (failure != null) {
+            return List.of(new Finding(
+                    Cause.STORAGE_FAILED,
+                    "The storage of this peer has failed, so it accepts no changes (" + failure.getMessage() + ")."));
+        }
+        SyncFacts state = sync.facts();
+        if (state == null) {
+            return List.of(new Finding(Cause.SYNC_STOPPED, "Sync is not started on this peer."));
+        }
+        try (Published snapshot = database.published()) {
+            Facts facts = gather(state, snapshot);
+            GraphHistory history = database.presence().history();
+            return Stream.of(
+                            ConnectionCheck.findings(facts),
+                            DiscoveryCheck.findings(facts),
+                            RadioCheck.findings(facts),
+                            DataCheck.findings(facts),
+                            UndeliveredCheck.findings(database, snapshot),
+                            AttachmentCheck.findings(database, isServer),
+                            ScopeCheck.findings(facts, history),
+                            RelayCheck.findings(facts, history))
+                    .flatMap(List::stream)
+                    .toList();
+        }
+    }
+
+    private Facts gather(SyncFacts state, Published snapshot) {
+        PresenceGraph graph = database.presence().graph();
+        return new Facts(
+                database.presence().own(),
+                isServer,
+                !sync.listening().isEmpty(),
+                ownLogin(state),
+                database.chooser().syncGroup(),
+                snapshot.collections().stream()
+                        .filter(name -> !name.startsWith("__"))
+                        .toList(),
+                state,
+                graph,
+                database.chooser().statuses(),
+                sync.lanStatus(),
+                sync.radioStatuses(),
+                peer -> Sentences.peer(peer, deviceName(peer, graph, snapshot)));
+    }
+
+    /** A grant that was never issued belongs to a peer without a login. */
+    private Facts.OwnLogin ownLogin(SyncFacts state) {
+        if (state.grant().issuedAtMs() == 0 || sync.hasCredential()) {
+            return Facts.OwnLogin.NO_DEFECT;
+        }
+        // The device counts the lifetime in whole seconds, so it may give up a login a moment before the grant ends.
+        return state.grant().isExpiredAt(System.currentTimeMillis() + 1_000)
+                ? Facts.OwnLogin.EXPIRED
+                : Facts.OwnLogin.REVOKED;
+    }
+
+    /** From presence, or from what the device has reported to this server. */
+    private @Nullable String deviceName(PeerKey peer, PresenceGraph graph, Published snapshot) {
+        PresenceGraph.Member member = graph.member(peer);
+        PeerDescription description = member == null ? null : member.description();
+        if (description != null) {
+            return description.deviceName();
+        }
+        Row reported = snapshot.source(database.settings().reading())
+                .find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(Value.of(peer.toString())), Typing.FLEXIBLE);
+        return reported != null && reported.document().get("device_name") instanceof Value.Text(String name)
+                ? name
+                : null;
+    }
+}

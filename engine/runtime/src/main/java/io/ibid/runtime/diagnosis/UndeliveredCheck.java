@@ -1,0 +1,69 @@
+package io.ibid.runtime.diagnosis;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.read.Published;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Names the undelivered work that needs more than a connection and that no other check shows: hidden work, and refused
+ * or damaged contents.
+ */
+final class UndeliveredCheck {
+    private UndeliveredCheck() {}
+
+    static List<Finding> findings(Database database, Published snapshot) {
+        // Nothing is hidden then, and listing the visible work may take a scan of all documents.
+        if (snapshot.retained().count() == 0
+                && LoginTable.presentSince(snapshot.image()) == 0
+                && database.attachments().tooLargeForServer().isEmpty()
+                && database.attachments().damaged().isEmpty()) {
+            return List.of();
+        }
+        SortedMap<String, List<Undelivered>> byCollection = new TreeMap<>();
+        for (Undelivered work : database.sync().status().undelivered().list(snapshot)) {
+            if (work.reason().equals(Undelivered.CONTENT_TOO_BIG)
+                    || work.reason().equals(Undelivered.CONTENT_DAMAGED)
+                    || (work.isHidden() && !work.reason().equals(Undelivered.WAITING))) {
+                byCollection
+                        .computeIfAbsent(work.document().collection(), first -> new ArrayList<>())
+                        .add(work);
+            }
+        }
+        return byCollection.values().stream().map(UndeliveredCheck::finding).toList();
+    }
+
+    private static Finding finding(List<Undelivered> stuck) {
+        Undelivered first = stuck.getFirst();
+        String collection = first.document().collection();
+        long others = stuck.stream().map(Undelivered::document).distinct().count() - 1;
+        String why = switch (first.reason()) {
+            case Undelivered.OTHER_USER ->
+                "was left by "
+                        + (first.userId() == null ? "another user" : "the user " + Sentences.quoted(first.userId()));
+            case Undelivered.CONTENT_TOO_BIG -> "is too large for a cluster without --object-store";
+            case Undelivered.CONTENT_DAMAGED -> "is damaged on this device";
+            default -> "was refused (" + first.reason() + ")";
+        };
+        boolean isTooBig = first.reason().equals(Undelivered.CONTENT_TOO_BIG);
+        boolean isDamaged = first.reason().equals(Undelivered.CONTENT_DAMAGED);
+        String what = isTooBig || isDamaged ? "An attachment of" : "Hidden work on";
+        Finding finding = new Finding(
+                        Cause.UNDELIVERED_WORK,
+                        what + " document " + first.document().id() + " of " + Sentences.quoted(collection) + " "
+                                + why + ", and is not delivered yet."
+                                + (isTooBig ? " It arrives once the servers are restarted with that option." : "")
+                                + (others == 0
+                                        ? ""
+                                        : " Other documents of the collection with such work: " + others + "."))
+                .withCollection(collection);
+        return isDamaged
+                ? finding.withRemedy(
+                        "Pass the same bytes to newAttachment again, or give it up with DELETE FROM system:undelivered.")
+                : finding;
+    }
+}

@@ -1,0 +1,50 @@
+package io.ibid.runtime.login;
+
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificate and grant of a login. It is a {@link PeerCredential} where peers run TLS, and an
+ * {@link EncodedCredential} in a browser.
+ */
+public interface LoginCredential {
+    /** Reads what {@link #addTo} wrote. */
+    @FunctionalInterface
+    interface Reader {
+        /**
+         * @return null if there is no certificate, as from a server of version 0.1
+         * @throws io.ibid.core.value.MalformedException if the fields are damaged or do not belong together
+         */
+        @Nullable
+        LoginCredential read(Value.Struct fields);
+    }
+
+    Grant grant();
+
+    /** The enclosed certificate with the new CA; null outside the overlap of a rotation. */
+    @Nullable
+    LoginCredential successor();
+
+    /** Null if the certificate is from a server that issues none. */
+    @Nullable
+    Attestation attestation();
+
+    /** The key that signs the server's revocations. */
+    PeerKey authorityKey();
+
+    /** The keys of all trusted CAs, the newest first. */
+    default List<PeerKey> authorityKeys() {
+        LoginCredential successor = successor();
+        return successor == null ? List.of(authorityKey()) : List.of(successor.authorityKey(), authorityKey());
+    }
+
+    /**
+     * Adds {@code certificate}, {@code caCertificates}, {@code discoverySecrets} and {@code grant} to the response to a
+     * login.
+     */
+    Value.Struct.Builder addTo(Value.Struct.Builder fields);
+}

@@ -1,0 +1,5 @@
+/** Remote queries to other devices. */
+@NullMarked
+package io.ibid.runtime.remote;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package io.ibid.runtime.statement;
+
+import io.ibid.core.auth.Permissions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a credential needs for a route, a statement or a collection: a least role, and a condition on its permissions.
+ * See {@link AccessRules}.
+ */
+public enum AccessRule {
+    NONE,
+    /** The permissions then decide about each document. */
+    READ,
+    /** For what belongs to no document, so that permissions cannot select from it. */
+    READ_ALL,
+    /**
+     * For what devices never sync: remote queries, logs, support bundles and reports. Every admin has these
+     * permissions.
+     */
+    DIAGNOSTICS,
+    /** The permissions then decide about each document. */
+    WRITE,
+    /** For what stores something before any document is checked. */
+    WRITE_SOME,
+    /** Administration could bypass permissions, so it needs all of them. */
+    ADMIN,
+    OPERATOR;
+
+    /** What these permissions lack, as the object of "needs"; null if they suffice. */
+    public @Nullable String lackOf(Permissions held) {
+        return switch (this) {
+            case NONE, READ, WRITE -> null;
+            case READ_ALL -> held.readsEverything() ? null : "a key that may read all documents";
+            case DIAGNOSTICS ->
+                held.remoteQuery() && held.readsEverything()
+                        ? null
+                        : "a key of the role admin, or the permissions remoteQuery and read.everything";
+            case WRITE_SOME -> held.write().coversNothing() ? "a write permission for some collection" : null;
+            case ADMIN, OPERATOR -> held.isRestricted() ? "a credential that may read and write everything" : null;
+        };
+    }
+
+    public boolean isMetBy(Permissions held) {
+        return lackOf(held) == null;
+    }
+}

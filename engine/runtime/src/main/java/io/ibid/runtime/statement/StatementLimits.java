@@ -1,0 +1,143 @@
+package io.ibid.runtime.statement;
+
+import io.ibid.core.database.requests.Request;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.value.Value;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Time, memory and cancellation of one statement. */
+public final class StatementLimits implements Limits {
+    /** Reading the clock costs more than testing most rows, so it is read once per this many checks. */
+    private static final int CHECKS_PER_CLOCK = 64;
+
+    private final long nowMs = System.currentTimeMillis();
+    private final long startedNs = System.nanoTime();
+    private final long timeoutMs;
+    private final long memoryBytesMax;
+    private final MemoryPool pool;
+    private final BooleanSupplier cancelled;
+    private final Supplier<Origin> origin;
+    private final @Nullable Request request;
+    private ResourceShare.Turn turn = ResourceShare.Turn.FREE;
+    private long reserved;
+    private long resultBytes;
+    private int checks;
+
+    /**
+     * @param timeoutMs 0: none
+     * @param memoryBytesMax what the statement may have
+     * @param pool what all statements have together
+     * @param origin where the statement comes from, for the few that ask
+     * @param request told of time that passes; null: nobody is
+     */
+    StatementLimits(
+            long timeoutMs,
+            long memoryBytesMax,
+            MemoryPool pool,
+            BooleanSupplier cancelled,
+            Supplier<Origin> origin,
+            @Nullable Request request) {
+        this.timeoutMs = timeoutMs;
+        this.memoryBytesMax = memoryBytesMax;
+        this.pool = pool;
+        this.cancelled = cancelled;
+        this.origin = origin;
+        this.request = request;
+    }
+
+    @Override
+    public void check() {
+        if (++checks % CHECKS_PER_CLOCK == 0) {
+            awaitTurn();
+        }
+    }
+
+    /** From now on the statement runs only while the turn lets it. Returns the turn, which the caller closes. */
+    public ResourceShare.Turn follow(ResourceShare.Turn next) {
+        turn = next;
+        return next;
+    }
+
+    public void awaitTurn() {
+        do {
+            requireNotCancelled();
+            requireInTime();
+        } while (!turn.tryProceed());
+    }
+
+    public void requireNotCancelled() {
+        if (cancelled.getAsBoolean()) {
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "The statement was cancelled");
+        }
+    }
+
+    private void requireInTime() {
+        if (request != null) {
+            request.check();
+        }
+        if (timeoutMs > 0 && System.nanoTime() - startedNs > timeoutMs * 1_000_000) {
+            throw new StatementTimeout(timeoutMs);
+        }
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        if (reserved + bytes > memoryBytesMax) {
+            return false;
+        }
+        pool.reserve(bytes, reserved);
+        reserved += bytes;
+        return true;
+    }
+
+    @Override
+    public void release(long bytes) {
+        reserved -= bytes;
+        pool.release(bytes);
+    }
+
+    @Override
+    public long availableBytes() {
+        return Math.min(memoryBytesMax - reserved, pool.availableBytes());
+    }
+
+    @Override
+    public void reserveResult(long bytes) {
+        pool.reserveResult(bytes, resultBytes);
+        resultBytes += bytes;
+    }
+
+    @Override
+    public void releaseResult() {
+        if (resultBytes > 0) {
+            pool.releaseResult(resultBytes);
+            resultBytes = 0;
+        }
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void planned(Supplier<Value.Struct> plan, long planNs, long argumentBytes) {
+        if (request != null) {
+            request.planned(plan, planNs, argumentBytes);
+        }
+    }
+
+    @Override
+    public Origin origin() {
+        return origin.get();
+    }
+}

@@ -1,0 +1,128 @@
+package io.ibid.runtime.statement;
+
+import io.ibid.core.database.requests.Request;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.execution.Schema;
+import io.ibid.core.query.execution.Settings;
+import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a statement that is prepared and authorized. Its owner calls the method for its {@link #kind}, and does
+ * all waiting. The run is in {@code system:active_requests} until {@link #finish}, {@link #fail} or the last row of a
+ * read. One thread at a time.
+ */
+public final class StatementRun {
+    private final StatementRunner runner;
+    private final Statement statement;
+    private final Value.Struct arguments;
+    private final ExecuteOptions how;
+    private final @Nullable Request request;
+    private @Nullable StatementLimits limits;
+
+    StatementRun(
+            StatementRunner runner,
+            Statement statement,
+            Value.Struct arguments,
+            ExecuteOptions how,
+            @Nullable Request request) {
+        this.runner = runner;
+        this.statement = statement;
+        this.arguments = arguments;
+        this.how = how;
+        this.request = request;
+    }
+
+    public StatementKind kind() {
+        return statement.kind();
+    }
+
+    public ExecuteOptions options() {
+        return how;
+    }
+
+    /** The time limit counts from the first call. */
+    public StatementLimits limits() {
+        if (limits == null) {
+            limits = runner.limits(how, request);
+        }
+        return limits;
+    }
+
+    /**
+     * Reads the newest published snapshot.
+     *
+     * @param onClosed runs when the execution has released the snapshot, and not if this method throws
+     */
+    public Execution read(Runnable onClosed) {
+        Published snapshot = runner.database().published();
+        try {
+            return new Execution(readFrom(sourceOf(snapshot)), snapshot.commitId(), request, () -> {
+                snapshot.close();
+                onClosed.run();
+            });
+        } catch (Throwable e) {
+            snapshot.close();
+            throw e;
+        }
+    }
+
+    Result readFrom(Source source) {
+        return statement.execute(source, arguments, limits());
+    }
+
+    private Source sourceOf(Published snapshot) {
+        return snapshot.source(runner.database().settings().reading());
+    }
+
+    /** Holder of the write lock. */
+    public Result runIn(Transaction transaction) {
+        transaction.setAuthor(how.permissions());
+        return statement.execute(transaction, arguments, limits());
+    }
+
+    /** SHOW and ALTER SYSTEM. */
+    public Result configure(Settings settings) {
+        return statement.execute(settings, arguments, limits());
+    }
+
+    /** EXECUTE FUNCTION. */
+    public Result call(Procedures procedures) {
+        return statement.execute(procedures, arguments, limits());
+    }
+
+    /** CREATE INDEX, DROP INDEX, and ADVISE AND PROVISION. */
+    public Result changeIndexes(Schema schema) {
+        if (kind().needs() == StatementKind.Needs.SCHEMA) {
+            return statement.execute(schema, arguments, limits());
+        }
+        try (Published snapshot = runner.database().published()) {
+            return statement.execute(sourceOf(snapshot), schema, arguments, limits());
+        }
+    }
+
+    /** Ends a run that has succeeded. */
+    public void finish() {
+        if (request != null) {
+            request.end(null);
+        }
+    }
+
+    /** Ends a run whose result is complete and durable. */
+    public Execution finish(Result result, long commitId) {
+        finish();
+        return new Execution(result, commitId, request, () -> {});
+    }
+
+    public void fail(Throwable cause) {
+        if (request != null) {
+            request.end(cause);
+        }
+    }
+}

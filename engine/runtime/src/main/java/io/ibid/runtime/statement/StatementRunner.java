@@ -1,0 +1,115 @@
+package io.ibid.runtime.statement;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.database.StatementSettings;
+import io.ibid.core.database.requests.Request;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.value.Value;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits, so browsers
+ * use it too. Any thread.
+ */
+public final class StatementRunner {
+    /** Provides the stack that the preparation of a deeply nested statement needs. */
+    public interface Preparer {
+        Statement prepare(String text, Supplier<Statement> preparation);
+    }
+
+    private final Database database;
+    private final Rights rights;
+    private final Preparer preparer;
+    private final StatementMemory memory;
+
+    /** @param heapOption how the user enlarges the heap, for error messages; null if there is no way */
+    public StatementRunner(Database database, Rights rights, Preparer preparer, @Nullable String heapOption) {
+        this.database = database;
+        this.rights = rights;
+        this.preparer = preparer;
+        this.memory = new StatementMemory(
+                database.memory(),
+                () -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)),
+                heapOption);
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    private StatementOptions options(ExecuteOptions how) {
+        StatementSettings settings = database.settings();
+        return how.strict() == null ? settings.options() : settings.options(how.strict());
+    }
+
+    public Statement prepare(String text, ExecuteOptions how) {
+        return authorize(preparer.prepare(text, () -> database.statements().prepare(text, options(how))), how);
+    }
+
+    /** Begins a run, which the caller must end. */
+    public StatementRun begin(String text, Value.Struct arguments, ExecuteOptions how) {
+        Request request = database.requests().begin(text, how.caller().requestType());
+        try {
+            Statement statement =
+                    preparer.prepare(text, () -> database.statements().prepare(request, text, options(how)));
+            return new StatementRun(this, authorize(statement, how), arguments, how, request);
+        } catch (Throwable e) {
+            request.end(e);
+            throw e;
+        }
+    }
+
+    /** A run for an observer, which the history of requests leaves out. */
+    public StatementRun rerun(Statement prepared, Value.Struct arguments, ExecuteOptions how) {
+        return new StatementRun(this, prepared, arguments, how, null);
+    }
+
+    private Statement authorize(Statement statement, ExecuteOptions how) {
+        Statement authorized = rights.authorize(statement, how);
+        if (how.caller() != Caller.SMALL_PEER) {
+            return authorized;
+        }
+        SyncScopes scopes = database.parameters().current().get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
+        return new SmallPeerAccess(scopes).restrict(authorized);
+    }
+
+    /** What the running statements have taken together, bytes. */
+    public long memoryBytes() {
+        return memory.usedBytes();
+    }
+
+    /** @param request told of time that passes; null: nobody is */
+    StatementLimits limits(ExecuteOptions how, @Nullable Request request) {
+        ParameterValues values = database.parameters().current();
+        long timeoutMs = how.timeoutMs() > 0
+                ? how.timeoutMs()
+                : TimeUnit.SECONDS.toMillis(values.get(Catalogue.DQL_REQUEST_TIMEOUT_SECONDS));
+        long memoryBytesMax = bytes(values.get(Catalogue.DQL_STATEMENT_MEMORY_MB));
+        return new StatementLimits(
+                timeoutMs,
+                memoryBytesMax,
+                memory.within(how.share()),
+                how.cancelled(),
+                () -> origin(how, request),
+                request);
+    }
+
+    private Limits.Origin origin(ExecuteOptions how, @Nullable Request request) {
+        return new Limits.Origin(
+                database.databaseId(),
+                how.caller().requestType(),
+                request == null ? "" : request.id(),
+                request == null ? 0 : request.prepareNs());
+    }
+
+    private static long bytes(long mebibytes) {
+        return Math.min(mebibytes, Long.MAX_VALUE >> 20) << 20;
+    }
+}

@@ -1,0 +1,36 @@
+package io.ibid.runtime.statement;
+
+import static io.ibid.runtime.threshold.SdkThreshold.WARNED_STATEMENTS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.query.data.Warning;
+import io.ibid.runtime.logging.Excerpt;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+
+/**
+ * Tells the log what a statement warns about, once per text: a program runs the same statements all the time. When too
+ * many strings are known it discards them all. Any thread.
+ */
+public final class StatementWarnings {
+    private static final Logger LOG = Logs.of("io.ibid.statements");
+
+    /** Excerpts with the hash of the whole text, which may be megabytes long. */
+    private final Set<String> known = ConcurrentHashMap.newKeySet();
+
+    /** What a run of the statement warned about. */
+    public void tell(String text, List<Warning> warnings) {
+        if (warnings.isEmpty()) {
+            return;
+        }
+        if (WARNED_STATEMENTS.isReachedBy(known.size())) {
+            known.clear();
+        }
+        String shown = Excerpt.of(text);
+        if (known.add(text.hashCode() + shown)) {
+            warnings.forEach(warning -> LOG.warn("{}, in: {}", warning.description(), shown));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.ibid.runtime.sync;
+
+import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Link;
+import io.ibid.core.env.Links;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Message;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Asks the application about each connection before it is used, in both directions. Stops reading from the link until
+ * there is an answer, and then hands on the frames that had arrived or closes the link. Sessions know nothing of it.
+ * Loop, but for {@link #ask}.
+ */
+public final class ConnectionGate implements Links {
+    private static final Logger log = Logs.of(ConnectionGate.class);
+
+    private final Links links;
+    private final Timers timers;
+    private final Executor loop;
+    private volatile @Nullable ConnectionQuestion question;
+
+    public ConnectionGate(Links links, Timers timers, Executor loop) {
+        this.links = links;
+        this.timers = timers;
+        this.loop = loop;
+    }
+
+    /** Any thread. Asks about connections from now on; null: allows all. */
+    public void ask(@Nullable ConnectionQuestion question) {
+        this.question = question;
+    }
+
+    @Override
+    public void dial(String address, Dialler dialler) {
+        links.dial(address, new Dialler() {
+            @Override
+            public Link.Handler connected(Link link) {
+                return admit(link, dialler::connected);
+            }
+
+            @Override
+            public void failed(ConnectionFailure failure) {
+                dialler.failed(failure);
+            }
+        });
+    }
+
+    /** A link that is new, and what is to handle it once it is allowed. */
+    public Link.Handler admit(Link link, Function<Link, Link.Handler> handler) {
+        Link.Handler session = handler.apply(link);
+        ConnectionQuestion asked = question;
+        return asked == null ? session : new Held(link, session, asked);
+    }
+
+    /** What the first frame of a remote peer says of it. */
+    private record Hello(String peerKey, String metadata) {
+
+        /**
+         * Null when the frame is no HELLO, or the link rejects its credential: the application is asked about
+         * authenticated peers only.
+         */
+        static @Nullable Hello of(byte[] frame, Link link) {
+            try {
+                FrameReader reader = new FrameReader();
+                reader.open(frame);
+                if (!(reader.next() instanceof Message.Hello hello)) {
+                    return null;
+                }
+                link.authenticate(hello.peerKey(), hello.isServer(), hello.credential());
+                return new Hello(
+                        PeerKey.of(hello.peerKey()).toString(),
+                        new String(FrameReader.introduction(frame), StandardCharsets.UTF_8));
+            } catch (IbidException e) {
+                log.debug("the first frame is not a valid handshake: {}", e.getMessage());
+                return null;
+            }
+        }
+    }
+
+    /** A link that waits for the answer. */
+    private final class Held implements Link.Handler {
+        private final Link link;
+        private final Link.Handler session;
+        private final ConnectionQuestion question;
+        private final List<byte[]> frames = new ArrayList<>();
+        private Timers.@Nullable Timer patience;
+        private String peerKey = "";
+        private boolean answered;
+
+        Held(Link link, Link.Handler session, ConnectionQuestion question) {
+            this.link = link;
+            this.session = session;
+            this.question = question;
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            if (answered) {
+                session.received(frame);
+                return;
+            }
+            frames.add(frame);
+            if (frames.size() == 1) {
+                ask(frame);
+            }
+        }
+
+        private void ask(byte[] frame) {
+            Hello hello = Hello.of(frame, link);
+            if (hello == null) { // the session has the words for whatever this is
+                answer(true, "");
+                return;
+            }
+            peerKey = hello.peerKey();
+            link.pauseReading();
+            patience = timers.after(CONNECTION_APPROVAL_MS.startTimer(), () -> {
+                CONNECTION_APPROVAL_MS.expired();
+                answer(false, "the connection request handler did not respond");
+            });
+            question.ask(
+                    peerKey,
+                    link.transport(),
+                    hello.metadata(),
+                    allowed -> loop.execute(() -> answer(allowed, "the connection request handler denied it")));
+        }
+
+        private void answer(boolean allowed, String why) {
+            if (answered) {
+                return;
+            }
+            answered = true;
+            if (patience != null) {
+                patience.cancel();
+            }
+            if (allowed) {
+                link.resumeReading();
+                frames.forEach(session::received);
+            } else {
+                log.info("Rejected the connection with {} ({}): {}", peerKey, link.remoteAddress(), why);
+                session.failing(new ConnectionFailure(ConnectionFailure.Kind.DENIED, why));
+                link.close(why);
+            }
+            frames.clear();
+        }
+
+        @Override
+        public void drained() {
+            session.drained();
+        }
+
+        @Override
+        public boolean awaitsDrain() {
+            return session.awaitsDrain();
+        }
+
+        @Override
+        public void failing(ConnectionFailure failure) {
+            session.failing(failure);
+        }
+
+        @Override
+        public void renewed(byte[] credential) {
+            session.renewed(credential);
+        }
+
+        @Override
+        public void closed(String reason) {
+            answered = true;
+            if (patience != null) {
+                patience.cancel();
+            }
+            frames.clear();
+            session.closed(reason);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.ibid.runtime.sync;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.subscription.Subscriptions;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * A registered interest: remote peers send what matches as long as it is open. Closing it keeps what has arrived. Any
+ * thread.
+ */
+public final class Subscription implements AutoCloseable {
+    private static final Logger LOG = Logs.of(Subscription.class);
+
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private final Runnable cancel;
+
+    private Subscription(Runnable cancel) {
+        this.cancel = cancel;
+    }
+
+    /** @throws io.ibid.core.error.IbidException {@code query/unsupported} beyond the limits of subscriptions */
+    public static Subscription open(Subscriptions subscriptions, Executor loop, SubscriptionQuery query, String text) {
+        query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
+        subscriptions.quota().acquire(query);
+        loop.execute(() -> subscriptions.add(query));
+        return new Subscription(() -> {
+            loop.execute(() -> subscriptions.remove(query));
+            subscriptions.quota().release(query);
+        });
+    }
+
+    public boolean isClosed() {
+        return closed.get();
+    }
+
+    /** Idempotent. */
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            cancel.run();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Subscriptions, presence and the state of sync, as the SDKs see them. */
+@NullMarked
+package io.ibid.runtime.sync;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The named thresholds of the runtime and of the SDKs. */
+@NullMarked
+package io.ibid.runtime.threshold;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package io.ibid.runtime.version;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+
+/** What this software is. */
+public final class Release {
+    /** Its version. */
+    public static final String VERSION = "0.4.0";
+
+    private static final String UNKNOWN = "unknown";
+
+    private Release() {}
+
+    /** Whether a remote peer or server reports a version before 0.3.0. Release 0.2.0 reports itself as 0.1.0. */
+    public static boolean isBefore030(String reported) {
+        return reported.startsWith("0.1.") || reported.startsWith("0.2.");
+    }
+
+    /**
+     * The commit that it was built from, as 40 hexadecimal digits; {@code unknown} when that was no checkout of its
+     * repository.
+     */
+    public static String commit() {
+        try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
+            if (in == null) {
+                return UNKNOWN;
+            }
+            Properties properties = new Properties();
+            properties.load(in);
+            return properties.getProperty("git.commit.id", UNKNOWN);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot read the version from Ibid's jar", e);
+        }
+    }
+}
