@@ -2,8 +2,8 @@ package io.ibid.core.threshold;
 
 /**
  * A rule of the design that the simulator or a test removes on purpose, to prove that the oracles notice
- * (docs/internals/verification.md). The line that applies the rule asks {@link #isOn}, which reads the {@link Tuning}
- * in force. Any thread.
+ * (docs/internals/verification.md). The code that applies the rule checks {@link #isOn}, which reads the {@link Tuning}
+ * in force. Thread-safe.
  */
 public enum Ablation {
     /** Every rule is in place, as it always is in production. */
@@ -12,7 +12,7 @@ public enum Ablation {
     LWWDROP,
     /** Applies deltas without the floor check. */
     NOFLOOR,
-    /** Drops field tombstones without remembering them. */
+    /** Purges field tombstones without recording that they were purged. */
     NOREAP,
     /** Keeps the actor after EVICT. */
     AMNESIA,
@@ -24,7 +24,7 @@ public enum Ablation {
     NOMEM,
     /** UPDATE writes EXIST. */
     EXISTUPD,
-    /** INSERT over a hidden husk keeps the husk's cells. */
+    /** INSERT over a deleted document that still has hidden cells keeps those cells. */
     HIDEINSERT,
     /** INITIAL writes with a fresh dot. */
     INITDOT,
@@ -40,35 +40,35 @@ public enum Ablation {
     PROGRESSIVE,
     /** A new subscription is closed with a CUT before those that were complete have caught up. */
     SPLITBACKFILL,
-    /** What a backfill has brought becomes visible before what the live lane brings with it. */
+    /** The documents of a backfill become visible before the live lane's changes that accompany them. */
     SPLITLANE,
-    /** A backfill that was interrupted continues whatever the sender's filter was meanwhile. */
+    /** An interrupted backfill resumes even if the sender's filter has changed in the meantime. */
     TAGCUT,
-    /** A backfill that continues discards what had to come again. */
+    /** A backfill that resumes drops the documents that had to be sent again. */
     NEEDLOST,
-    /** Documents of a backfill are shown before what the live lane has to bring. */
+    /** The documents of a progressive backfill become visible before the live lane's pending changes. */
     PROGLANE,
-    /** Any backfill shows documents early, whatever other senders have completed. */
+    /** Every backfill shows its documents early, even if other senders have completed the query. */
     PROGMULTI,
-    /** Who shows documents of a backfill early sends units to others all the same. */
+    /** A peer that shows the documents of a backfill early still sends units to other peers. */
     DIRTYCUT,
     /** A unit is applied in two commits. */
     HALFUNIT,
     /** Sessions read the head instead of the published snapshot. */
     EARLYSEND,
-    /** ACK before the sync to disk. */
+    /** The ACK is sent before the fsync. */
     EARLYACK,
     /** The resume token is written before its data. */
     TOKENAHEAD,
-    /** Evicted documents are not told to senders. */
+    /** Evictions are not reported to senders. */
     NOFORGET,
     /** Documents that stop matching are not sent. */
     NODEPART,
-    /** After an absence nobody is asked what he holds. */
+    /** After an absence, the sender does not ask which documents the receiver holds. */
     NOHELD,
-    /** Nothing is sent to a remote peer for being behind, unless it subscribes to it. */
+    /** A remote peer that is behind on a document gets no repair, unless it subscribes to the document. */
     NOECHO,
-    /** What a remote peer is behind on is discarded with the link. */
+    /** Queued repairs are discarded when the link closes. */
     ECHOMEM,
     /** Tokens older than a discarded tombstone stay valid. */
     OLDTOKEN,
@@ -76,42 +76,44 @@ public enum Ablation {
     NOANCHOR,
     /** The server counts as having a tombstone that was withheld from it. */
     ANCHORACK,
-    /** A sender's filter that opens does not bring back what it kept away. */
+    /** When a sender's filter becomes wider, the documents that it had withheld are not sent. */
     NOTAG,
     /** Scopes are ignored. */
     NOSCOPE,
-    /** Remote peers are sent what they may not read. */
+    /** Remote peers are sent documents that they may not read. */
     NOPERM,
-    /** Remote peers may change what they may not write. */
+    /** Remote peers can change documents that they may not write. */
     NOWRITE,
-    /** A device keeps what it may not have any more. */
+    /** A device keeps documents that it may no longer have. */
     NOREVOKE,
-    /** What a remote peer is behind on is sent to it whatever the scope says. */
+    /** Repairs are sent regardless of the sync scope. */
     ECHOLEAK,
     /** The stored lease of the clock is ignored at start. */
     NOLEASE,
-    /** The ACK of a unit without news does not wait until what it was compared with is durable. */
+    /**
+     * The ACK of a unit that changes nothing does not wait until the local data that it was compared with is durable.
+     */
     SAMEACK,
     /** Observers see the head instead of the published snapshot. */
     OBSEARLY,
-    /** Word of a change counts as the change. */
+    /** The digest of a change counts as the change itself. */
     LAZYLOST,
     /** Senders send without regard to credit. */
     NOCREDIT,
-    /** The size of a document is looked at when all of it has come. */
+    /** The size of a document is checked only after all of it has arrived. */
     NOLIMIT,
-    /** Cells are taken whose events the sender does not count among those it knows. */
+    /** Cells are accepted even if the sender's version vector does not cover their events. */
     BADDOT,
     /** A change is applied with the time of applying it, not of deciding it. */
     APPLYCLOCK,
-    /** First contacts compare how many documents there are, not which. */
+    /** The first reconciliation compares only the numbers of documents, not the documents. */
     RECONCOUNT,
     /** The commit chain is not compared when a remote peer resumes. */
     NOCHAIN,
     /** A leader ignores the CLAIM that deposes it. */
     NOFENCE;
 
-    /** The ablation in force. */
+    /** Returns the ablation in force. */
     public static Ablation current() {
         Tuning tuning = Tuning.current();
         return tuning == null ? NONE : tuning.ablation();

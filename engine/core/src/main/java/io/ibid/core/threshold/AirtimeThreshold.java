@@ -2,7 +2,7 @@ package io.ibid.core.threshold;
 
 /** Thresholds that save the airtime of Bluetooth links, which all links of a device share. */
 public enum AirtimeThreshold implements Threshold {
-    /** The size from which a frame of presence takes no further record. A link sends two such frames a second. */
+    /** The size at which a presence frame accepts no further record. A link sends two such frames a second. */
     PRESENCE_BURST_BYTES(Range.limit(1_000)),
     /** The longest time for which a large mesh delays a peer's next presence record. */
     PRESENCE_INTERVAL_MS(Range.limit(30_000)),

@@ -21,7 +21,7 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_PART_GRACE_MS(Range.limit(24 * 3_600_000L)),
     /** Undelivered or missing attachments that a system collection lists. */
     ATTACHMENT_LISTED_ROWS(Range.limit(100_000)),
-    /** Documents that the row of a missing attachment names. */
+    /** Documents that are named in the row of a missing attachment. */
     ATTACHMENT_LISTED_DOCUMENTS(Range.limit(100)),
 
     // ---- fetching attachments
@@ -36,15 +36,15 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_WINDOW_CHUNKS(Range.tunable(32, 2, 4)),
     /** Chunks that one message requests. */
     ATTACHMENT_REQUEST_CHUNKS(Range.tunable(8, 1, 2)),
-    /** The time for which a peer may send no attachment data before its requests go to other peers. */
+    /** The time for which a peer may send no attachment data before the requests to it go to other peers. */
     ATTACHMENT_STALL_MS(Range.tunable(10_000, 2_000, 4_000)),
     /** Workers that hash the chunks of one fetch. */
     ATTACHMENT_HASHING_WORKERS(Range.tunable(2, 1, 1)),
     /** Chunks that a worker hashes in one task. */
     ATTACHMENT_HASHING_BATCH_CHUNKS(Range.tunable(8, 1, 2)),
-    /** Running fetches from which no further one starts on behalf of another peer. */
+    /** With this many running fetches, no further one starts on behalf of another peer. */
     ATTACHMENT_RELAYED_FETCHES(Range.limit(256)),
-    /** Interrupted chunks whose beginnings are kept in memory. */
+    /** Interrupted chunks whose first bytes are kept in memory. */
     ATTACHMENT_PARTIAL_CHUNKS(Range.limit(64)),
     /** Undelivered attachments that a peer has offered without a receipt yet. */
     ATTACHMENT_OFFERS_IN_FLIGHT(Range.limit(4)),
@@ -63,7 +63,7 @@ public enum ChannelThreshold implements Threshold {
 
     // ---- serving attachments
 
-    /** References that one search reads on the loop, for one that a restricted peer may read or vouch for. */
+    /** References that one search reads on the loop, looking for one that a restricted peer may read or vouch for. */
     ATTACHMENT_SEARCHED_REFERENCES(Range.limit(1_000)),
 
     /** Attachments that are remembered as wanted by one peer. */
@@ -92,7 +92,7 @@ public enum ChannelThreshold implements Threshold {
     /** The least time between two records that a peer signs about itself. */
     PRESENCE_OWN_INTERVAL_MS(Range.tunable(1_000, 20, 200)),
     /**
-     * The size from which a frame of presence takes no further record, and a link that has not sent as much no further
+     * The size at which a presence frame accepts no further record. A link with this much unsent data gets no further
      * frame.
      */
     PRESENCE_FRAME_BYTES(Range.tunable(16 << 10, 16, 512)),

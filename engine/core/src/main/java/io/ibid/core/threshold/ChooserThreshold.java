@@ -1,8 +1,7 @@
 package io.ibid.core.threshold;
 
 /**
- * Thresholds of the connection rule, which chooses the discovered peers to connect to, and of what it knows about
- * paths.
+ * Thresholds of the connection rule, which chooses the discovered peers to connect to, and of its knowledge of paths.
  */
 public enum ChooserThreshold implements Threshold {
     /** Topics in a peer's summary of its subscriptions. */

@@ -10,7 +10,7 @@ public enum DiagnosisThreshold implements Threshold {
     QUOTED_CHARS(Range.limit(300)),
     /** Findings that are listed for one cause. */
     FINDINGS_PER_CAUSE(Range.limit(10)),
-    /** Time after the start of sync for which it is normal to have discovered nobody. */
+    /** Time after the start of sync for which it is normal to have discovered no peer. */
     FIRST_SEARCH_MS(Range.limit(5_000)),
     /**
      * Time for which {@code doctor} waits for connections that are still being made. It is longer than the connect

@@ -17,7 +17,7 @@ public enum QueryThreshold implements Threshold {
     /** The page cache evicts beyond this many pages, because each write copies the references to all of them. */
     PAGE_CACHE_PAGES(Range.tunable(8_192, 1, 16)),
 
-    /** A page that was read from a snapshot more than this many written keys ago is not cached. */
+    /** A page is not cached if more than this many keys were written since the snapshot from which it was read. */
     PAGE_CACHE_WRITTEN_KEYS(Range.tunable(1_024, 1, 16)),
 
     /** A snapshot keeps the records of this many recently written documents. */
@@ -43,22 +43,22 @@ public enum QueryThreshold implements Threshold {
      */
     SORT_DOCUMENT_BYTES(Range.tunable(64 << 20, 0, 2_000)),
 
-    /** A statement with a longer text is not cached. */
+    /** A statement with longer source text is not cached. */
     CACHED_STATEMENT_CHARS(Range.limit(16 << 10)),
 
-    /** A request shows this much of its text, and no plan if the text is longer. */
+    /** A request shows this many characters of its statement, and no plan if the statement is longer. */
     REQUEST_TEXT_CHARS(Range.limit(4_096)),
 
-    /** A plan holds on to its arguments, so it is shown only while the request runs if they are larger. */
+    /** A plan retains its arguments. If they are larger than this, it is shown only while the request runs. */
     KEPT_PLAN_ARGUMENT_BYTES(Range.limit(4_096)),
 
     /** An observer whose result is larger does not keep it, and runs its query after each change instead. */
     OBSERVER_RESULT_BYTES(Range.tunable(8 << 20, 300, 8_000)),
 
-    /** An observer with a smaller LIMIT still keeps this many spare rows behind its result. */
+    /** An observer with a smaller LIMIT still keeps this many spare rows after the end of its result. */
     OBSERVER_SPARE_ROWS(Range.tunable(64, 0, 7)),
 
-    /** So many observers of a database load their results at once; the others wait. */
+    /** This many observers of a database load their results at once; the others wait. */
     OBSERVER_CONCURRENT_LOADS(Range.tunable(2, 1, 1)),
 
     /** With more changes during a load, an observer loads again instead of applying them. */
@@ -67,10 +67,10 @@ public enum QueryThreshold implements Threshold {
     /** After this many outdated loads in a row, an observer stops keeping its result. */
     OBSERVER_FAILED_LOADS(Range.tunable(3, 1, 2)),
 
-    /** A kept result with more changes that no listener has looked at is brought up to date at once. */
+    /** A kept result is updated at once when it has more than this many changes that no listener has read. */
     OBSERVER_DEFERRED_CHANGES(Range.tunable(64, 0, 4)),
 
-    /** Likewise when those changes are larger than this. */
+    /** A kept result is also updated at once when those changes are larger than this. */
     OBSERVER_DEFERRED_BYTES(Range.tunable(1 << 20, 0, 2_000)),
 
     /** Observers examine this many documents of a commit on the loop, and the rest off it. */
@@ -82,10 +82,13 @@ public enum QueryThreshold implements Threshold {
     /** A slice of a large commit ends with the document that brings it to this size. */
     EXAMINED_SLICE_BYTES(Range.tunable(2 << 20, 1, 2_000)),
 
-    /** After this many tests of documents against observers the loop turns to other work. */
+    /** After this many tests of documents against observers, the examination yields the loop to other work. */
     EXAMINED_TURN_TESTS(Range.tunable(2_048, 1, 16)),
 
-    /** Observers run their queries again when a commit has this many more documents than running them is worth. */
+    /**
+     * Observers run their queries again when a commit exceeds by this many documents the size at which running them
+     * becomes cheaper.
+     */
     EXAMINED_EXCESS_DOCUMENTS(Range.tunable(1_024, 0, 8)),
 
     /** When more commits wait to be examined, each with its snapshots, observers run their queries again instead. */
@@ -99,7 +102,7 @@ public enum QueryThreshold implements Threshold {
 
     /**
      * The planner tries a union of index scans for this many OR conditions; a join that only a later one serves is
-     * refused.
+     * rejected.
      */
     PLANNED_UNIONS(Range.limit(16)),
 
@@ -109,7 +112,7 @@ public enum QueryThreshold implements Threshold {
     /** The planner estimates this many spans of a scan, and extrapolates to the others. */
     ESTIMATED_INDEX_SPANS(Range.tunable(8, 1, 2)),
 
-    /** An estimate counts this many entries of a span, and goes by the size on disk beyond them. */
+    /** An estimate counts this many entries of a span, and uses the size on disk beyond them. */
     COUNTED_INDEX_ENTRIES(Range.tunable(16, 1, 3)),
 
     /** A longer IN list is sorted and searched by bisection. */
@@ -124,10 +127,10 @@ public enum QueryThreshold implements Threshold {
     /** A result lists this many warnings, and counts the others. */
     STATEMENT_WARNINGS(Range.limit(10)),
 
-    /** A statement with a longer text is refused. */
+    /** A longer statement is rejected. */
     STATEMENT_BYTES(Range.limit(1 << 20)),
 
-    /** A longer name in a statement is refused. */
+    /** A longer name in a statement is rejected. */
     NAME_BYTES(Range.limit(1_024)),
 
     /** A function that would return a longer string fails. */
@@ -144,34 +147,34 @@ public enum QueryThreshold implements Threshold {
      */
     REGEX_INSTRUCTIONS(Range.limit(1_000)),
 
-    /** A legacy query that is nested deeper, or has a path with more steps, is refused. */
+    /** A legacy query that is nested deeper, or has a path with more steps, is rejected. */
     LEGACY_QUERY_LEVELS(Range.limit(100)),
 
     /** A subscription's or observer's condition fails for a document that takes more loop steps. */
     FILTER_STEPS(Range.limit(1_000_000)),
 
-    /** Likewise for a document that takes more memory. */
+    /** Such a condition also fails for a document that takes more memory. */
     FILTER_MEMORY_BYTES(Range.limit(16 << 20)),
 
-    /** A statement that is nested deeper is refused. */
+    /** A statement that is nested deeper is rejected. */
     STATEMENT_NESTING_LEVELS(Range.limit(256)),
 
     /** A value that is nested deeper is neither read nor written. A document counts as one level. */
     VALUE_NESTING_LEVELS(Range.limit(256)),
 
-    /** A document id that is longer in canonical CBOR is refused. */
+    /** A document id that is longer in canonical CBOR is rejected. */
     DOCUMENT_ID_BYTES(Range.limit(4_096)),
 
     /**
-     * ADVISE judges indexes by this many documents, or fewer if they would take more than a quarter of the statement's
-     * memory.
+     * ADVISE evaluates indexes by this many documents, or fewer if they would take more than a quarter of the
+     * statement's memory.
      */
     ADVISE_SAMPLE_DOCUMENTS(Range.limit(1_000)),
 
     /** A larger array or object in an expression must fit into the statement's memory. */
     UNCOUNTED_LITERAL_BYTES(Range.tunable(1 << 20, 0, 200)),
 
-    /** A statement whose arguments are larger in CBOR is refused. */
+    /** A statement whose arguments are larger in CBOR is rejected. */
     ARGUMENT_BYTES(Range.limit(16 << 20));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs

@@ -10,7 +10,7 @@ public enum RelayThreshold implements Threshold {
     CACHED_SIGNED_VERSIONS(Range.limit(131_072)),
     /** Verified batches that a receiver remembers; at this number it discards them all. */
     CACHED_VERIFIED_BATCHES(Range.limit(32_768)),
-    /** Invalid signatures in one unit, after which its other signatures are refused without a check. */
+    /** Invalid signatures in one unit, after which its other signatures are rejected without a check. */
     UNIT_INVALID_SIGNATURES(Range.limit(16)),
     /** Withheld documents that a session remembers for the diagnosis; beyond it the oldest is dropped. */
     REMEMBERED_WITHHELD_DOCUMENTS(Range.limit(32));

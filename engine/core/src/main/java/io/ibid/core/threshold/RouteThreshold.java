@@ -2,20 +2,20 @@ package io.ibid.core.threshold;
 
 /** Thresholds of circuits, tunnels and the remote queries that use them. */
 public enum RouteThreshold implements Threshold {
-    /** The links of a route. */
+    /** The most links in a route. */
     ROUTE_HOPS(Range.limit(16)),
     /** Circuits that each end may have open on one link; further ones wait. Part of the protocol. */
     LINK_CIRCUITS(Range.limit(32)),
     /** Bytes that a circuit may send on one link before it needs credit. Part of the protocol. */
     CIRCUIT_WINDOW_BYTES(Range.limit(64 << 10)),
     /**
-     * Bytes of a circuit in one frame, and those of all circuits from which a link gets no further frame until it has
-     * drained.
+     * Bytes of a circuit in one frame. A link on which this many bytes of all circuits are queued gets no further frame
+     * until it has drained.
      */
     CIRCUIT_FRAME_BYTES(Range.tunable(16 << 10, 64, 1_024)),
     /**
-     * The first bytes of a circuit on a link, which do not wait for pacing. So a handshake and a small response pass a
-     * backfill.
+     * The first bytes of a circuit on a link, which do not wait for pacing. This lets a handshake and a small response
+     * overtake a backfill.
      */
     CIRCUIT_UNPACED_BYTES(Range.limit(4 << 10)),
     /** The size of a frame inside a tunnel. */

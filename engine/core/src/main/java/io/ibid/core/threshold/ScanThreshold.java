@@ -17,8 +17,8 @@ public enum ScanThreshold implements Threshold {
     /** The time for which a device that is out of range is remembered, for a diagnosis. */
     OUT_OF_RANGE_MS(Range.limit(600_000)),
     /**
-     * The absence up to which a returning device is no news. One that alternates between credentials is unheard for so
-     * long.
+     * A device that returns within this time does not count as new. A device that alternates between credentials is
+     * unheard for this long.
      */
     FLICKER_MS(Range.limit(60_000)),
     /** The age up to which a sighting justifies a dial. In a low-power scan, ten times as much justifies a search. */

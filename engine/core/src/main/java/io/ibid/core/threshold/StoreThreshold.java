@@ -45,8 +45,8 @@ public enum StoreThreshold implements Threshold {
     /** A transaction spills its writes to disk above this size, or earlier if memory is short. */
     PENDING_WRITE_BYTES(Range.tunable(256 << 20, 500, 20_000)),
     /**
-     * A transaction or a batch keeps this much without asking the memory budget, so that small writes always go
-     * through.
+     * A transaction or a batch keeps this much without reserving it in the memory budget, so that small writes always
+     * succeed.
      */
     UNRESERVED_WRITE_BYTES(Range.tunable(64 << 10, 100, 4_000)),
     /** A larger encoding buffer is dropped after use instead of being kept for the next document. */
@@ -64,7 +64,10 @@ public enum StoreThreshold implements Threshold {
 
     // ---- commits
 
-    /** A commit is written piece by piece above this size, or earlier if {@code unit_bytes_max} or the heap says so. */
+    /**
+     * A commit is written in parts above this size, or earlier if {@code unit_bytes_max} or the size of the heap
+     * requires it.
+     */
     WHOLE_COMMIT_BYTES(Range.tunable(256 << 20, 1_000, 20_000)),
     /** The size of one part of a large commit. */
     COMMIT_PART_BYTES(Range.tunable(1 << 20, 100, 2_000)),
@@ -85,7 +88,7 @@ public enum StoreThreshold implements Threshold {
     QUEUED_REPAIR_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /** For how many authors the store notices changes that arrive out of order. */
     TRACKED_AUTHORS(Range.limit(10_000)),
-    /** For how many collections refused changes are counted. */
+    /** For how many collections rejected changes are counted. */
     REFUSAL_COLLECTIONS(Range.limit(1_000)),
 
     // ---- indexes
@@ -126,7 +129,7 @@ public enum StoreThreshold implements Threshold {
     UNDELIVERED_ROWS(Range.limit(20_000)),
     /** How many evicted documents a store remembers having delivered to a server. */
     DELIVERED_EVICTION_DOCUMENTS(Range.limit(20_000)),
-    /** How long it remembers one at least, unless it has too many. */
+    /** The least time for which the store remembers such a document, unless it has too many. */
     DELIVERED_EVICTION_MS(Range.limit(35 * 24 * 3_600_000L)),
     /** The most rows of {@code system:losses}, besides the one that counts the omitted rows. */
     LOSS_ROWS(Range.limit(10_000)),
@@ -137,18 +140,21 @@ public enum StoreThreshold implements Threshold {
 
     // ---- the hybrid clock
 
-    /** How far a foreign time may be ahead of the wall clock for the hybrid clock to adopt it. */
+    /** How far a remote peer's timestamp may be ahead of the wall clock for the hybrid clock to adopt it. */
     CLOCK_ADOPTED_AHEAD_MS(Range.limit(5 * 60_000)),
     /**
-     * How far one of this store's own times may be ahead of the wall clock before it counts as the work of a wrong
+     * How far one of this store's own timestamps may be ahead of the wall clock before it is attributed to a wrong
      * clock.
      */
     CLOCK_MISDATED_AHEAD_MS(Range.limit(10 * 60_000)),
-    /** How far the wall clock may be ahead of all that remote peers have shown before nothing expires by it. */
+    /**
+     * How far the wall clock may be ahead of all timestamps from remote peers before the store stops expiring data by
+     * it.
+     */
     CLOCK_DOUBTED_AHEAD_MS(Range.limit(550 * 24 * 3_600_000L)),
-    /** How much time a lease takes in advance. */
+    /** How far ahead a clock lease reaches. */
     CLOCK_LEASE_MS(Range.tunable(10_000, 1, 100)),
-    /** The size of the records from which redating continues in another commit. */
+    /** The size of the records after which redating continues in another commit. */
     REDATING_COMMIT_BYTES(Range.tunable(1 << 20, 1, 200));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs

@@ -28,8 +28,8 @@ public enum SyncThreshold implements Threshold {
     /** The least time between two changes of the store id that remote peers cause. */
     STORE_RENEWAL_PAUSE_MS(Range.limit(3_600_000)),
     /**
-     * How long a receiver holds changes that its disk rejects, and how long a sender stays away whose unit is too large
-     * to stage.
+     * How long a receiver holds changes that its disk rejects, and how long a sender whose unit is too large to stage
+     * stays disconnected.
      */
     STORAGE_BACKOFF_MS(Range.tunable(30_000, 2_000, 4_000)),
 
@@ -78,7 +78,7 @@ public enum SyncThreshold implements Threshold {
     LIST_ITEMS(Range.tunable(10_000, 16, 24)),
     /** Bytes that a sender puts into one list; the rest follows in the next message. */
     LIST_BYTES(Range.tunable(256 << 10, 50, 400)),
-    /** The longest text of an ERROR; the sender cuts off the rest. */
+    /** The longest message of an ERROR; the sender cuts off the rest. */
     ERROR_TEXT_BYTES(Range.tunable(1 << 10, 40, 60)),
     /** Numbers in a dictionary of actors, collections or paths. */
     DICTIONARY_ITEMS(Range.tunable(4_096, 1, 8)),
@@ -88,23 +88,23 @@ public enum SyncThreshold implements Threshold {
     DICTIONARY_VALUE_BYTES(Range.tunable(256, 2, 12)),
     /** The longest version vector that a dictionary keeps with its document. */
     DICTIONARY_VECTOR_ACTORS(Range.tunable(64, 0, 2)),
-    /** What a sender may send on a lane before it is granted credit. */
+    /** Bytes that a sender may send on a lane before it is granted credit. */
     INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
     /** Documents that one HELD request asks about. */
     HELD_CANDIDATES(Range.tunable(10_000, 1, 8)),
     /**
-     * Likewise the first request, unless the last session has delivered everything. Each further one may be twice as
-     * long.
+     * Documents that the first HELD request asks about, unless the last session delivered everything. Each further
+     * request may be twice as long.
      */
     FIRST_HELD_CANDIDATES(Range.tunable(256, 1, 4)),
-    /** Members of the filter that answers HELD; with more the sender lists its candidates. */
+    /** Members of the filter in the response to HELD; with more the sender lists its candidates. */
     HELD_FILTER_ITEMS(Range.tunable(64_000, 1, 8)),
 
     // ---- subscriptions
 
     /** Queries that a remote peer may have at once. */
     SUBSCRIPTIONS(Range.limit(4_096)),
-    /** The longest text of a subscription. */
+    /** The longest query of a subscription. */
     SUBSCRIPTION_TEXT_CHARS(Range.limit(64 << 10)),
     /** The text and the arguments of one subscription, which must fit into a frame beside other messages. */
     SUBSCRIPTION_BYTES(Range.limit(1_000_000)),
@@ -153,7 +153,7 @@ public enum SyncThreshold implements Threshold {
     /** Entries of the change index that are kept in memory for senders that are up to date. */
     RECENT_CHANGES(Range.tunable(64, 1, 4)),
     /**
-     * Changes whose commits are remembered, at 12 bytes each, for the case that one is refused. Then the older half is
+     * Changes whose commits are remembered, at 12 bytes each, for the case that one is rejected. Then the older half is
      * dropped.
      */
     CHANGE_HISTORY_ENTRIES(Range.tunable(32_768, 2, 16)),
@@ -162,7 +162,7 @@ public enum SyncThreshold implements Threshold {
      * collection's changes.
      */
     PINNED_IDS(Range.tunable(16, 0, 1)),
-    /** Documents of a collection beyond which a backfill from nothing uses secondary indexes. */
+    /** Documents of a collection beyond which an initial backfill uses secondary indexes. */
     INDEXED_BACKFILL_DOCUMENTS(Range.tunable(1_000, 0, 2)),
     /**
      * Documents that one backfill finds by secondary indexes, at about 150 bytes each; with more it scans the
@@ -176,8 +176,8 @@ public enum SyncThreshold implements Threshold {
     /** Commits that may wait to be matched against subscriptions; each holds a snapshot. */
     BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
     /**
-     * Documents that a lane remembers by name: those that left a query, those that entered one, and those sent out of
-     * turn, each.
+     * The size of each of a lane's three sets of documents: those that left a query, those that entered one, and those
+     * sent out of order.
      */
     TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /**
@@ -209,7 +209,7 @@ public enum SyncThreshold implements Threshold {
     ESTIMATE_SAMPLES(Range.tunable(8, 1, 2)),
     /** Documents that are counted for the lag in {@code system:sync_peers}. */
     LAG_DOCUMENTS(Range.limit(10_000)),
-    /** The time that a receiver has to answer HELD or RECON, which may take a scan of a collection. */
+    /** The time that a receiver has to respond to HELD or RECON, which may take a scan of a collection. */
     REQUEST_TIMEOUT_MS(Range.limit(60_000)),
 
     // ---- receiving
@@ -262,9 +262,12 @@ public enum SyncThreshold implements Threshold {
 
     /** Documents of a query that can be reconciled, at 32 bytes each; a larger query is sent whole. */
     RECONCILED_DOCUMENTS(Range.tunable(1 << 21, 4, 40)),
-    /** A receiver that has this many documents more than eight times the sender's takes all without comparing. */
+    /**
+     * A receiver requests all documents without comparing if it has this many more than eight times the sender's
+     * number.
+     */
     RECONCILIATION_SURPLUS_DOCUMENTS(Range.tunable(1_000, 0, 4)),
-    /** The traffic of a reconciliation beyond which a receiver weighs it against taking all without comparing. */
+    /** The traffic of a reconciliation beyond which a receiver considers requesting all documents without comparing. */
     RECONCILIATION_BYTES(Range.tunable(32 << 10, 10, 400)),
     /** Rounds after which a receiver gives up; a sender allows twice as many. */
     RECONCILIATION_ROUNDS(Range.tunable(32, 1, 3)),
@@ -274,7 +277,7 @@ public enum SyncThreshold implements Threshold {
     OFFERED_PAGE_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /** Documents of one range that are listed instead of split. */
     RECONCILIATION_LISTED_ITEMS(Range.tunable(1_000, 8, 12)),
-    /** Ranges and documents after which a message sums up the rest. */
+    /** Ranges and documents after which a message summarizes the rest. */
     RECONCILIATION_MESSAGE_ITEMS(Range.tunable(8_000, 4, 40)),
     /** The time between two comparisons of complete queries. */
     ANTI_ENTROPY_INTERVAL_MS(Range.limit(24 * 3_600_000L)),

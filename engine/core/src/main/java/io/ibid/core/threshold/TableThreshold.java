@@ -26,7 +26,7 @@ public enum TableThreshold implements Threshold {
     /** All runs are merged when this share of their bytes is dead. */
     MERGE_DEAD_PERCENT(Range.tunable(20, 10, 20)),
 
-    /** A merge gives up its thread after reading this much. */
+    /** A merge yields its thread after reading this much. */
     MERGE_STEP_BYTES(Range.tunable(1 << 20, 1 << 10, 16 << 10)),
 
     /** With more unmerged runs than this, a writer merges before it adds another. */

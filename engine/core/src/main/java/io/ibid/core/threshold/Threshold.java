@@ -1,9 +1,9 @@
 package io.ibid.core.threshold;
 
 /**
- * A size, count or time at which another code path takes over, or at which something is refused. Any thread.
+ * A size, count or time at which another code path takes over, or at which something is rejected. Thread-safe.
  *
- * <p>Ask a threshold at the moment of the decision, and do not keep its value in a static field: tests change it.
+ * <p>Read a threshold at the moment of the decision, and do not keep its value in a static field: tests change it.
  */
 public interface Threshold {
     /**
@@ -19,15 +19,16 @@ public interface Threshold {
         }
 
         /**
-         * For a threshold that changes how the work is done, but no result: any workload must pass with a tiny value.
+         * Returns the range of a threshold that changes how the work is done, but no result: any workload must pass
+         * with a tiny value.
          */
         public static Range tunable(long production, long tinyMin, long tinyMax) {
             return new Range(production, tinyMin, tinyMax);
         }
 
         /**
-         * For a threshold that users or other peers can observe, such as a refusal: only a test that expects it changes
-         * it.
+         * Returns the range of a threshold that users or other peers can observe, such as a size limit. Only a test
+         * that expects the effect changes it.
          */
         public static Range limit(long production) {
             return new Range(production, production, production);
@@ -39,8 +40,8 @@ public interface Threshold {
     Range range();
 
     /**
-     * The value in force. It counts for neither side, so use it for messages, capacities and timers, and not to
-     * compare.
+     * Returns the value in force. The call records no coverage, so use it for messages, capacities and timers, and not
+     * to compare.
      */
     default long value() {
         Tuning tuning = Tuning.current();
@@ -51,17 +52,17 @@ public interface Threshold {
         return Math.toIntExact(value());
     }
 
-    /** Whether {@code amount > value()}. */
+    /** Returns whether {@code amount > value()}. */
     default boolean isExceededBy(long amount) {
         return observe(amount > value());
     }
 
-    /** Whether {@code amount >= value()}. */
+    /** Returns whether {@code amount >= value()}. */
     default boolean isReachedBy(long amount) {
         return observe(amount >= value());
     }
 
-    /** The smaller one of {@code amount} and the value. */
+    /** Returns the smaller one of {@code amount} and the value. */
     default long cap(long amount) {
         return isExceededBy(amount) ? value() : amount;
     }
@@ -70,7 +71,7 @@ public interface Threshold {
         return (int) cap((long) amount);
     }
 
-    /** The value, for a timer that is being set. The timer's task calls {@link #expired}. */
+    /** Returns the value, for a timer that is being set. The timer's task calls {@link #expired}. */
     default long startTimer() {
         observe(false);
         return value();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Records which sides of which thresholds the code has reached, over any number of runs. Any thread. */
+/** Records which sides of which thresholds the code has reached, over any number of runs. Thread-safe. */
 public final class ThresholdCoverage {
     private final Set<Threshold> within = ConcurrentHashMap.newKeySet();
     private final Set<Threshold> beyond = ConcurrentHashMap.newKeySet();
@@ -21,7 +21,7 @@ public final class ThresholdCoverage {
         return beyond.contains(threshold);
     }
 
-    /** One line for each of these thresholds that has a side which was never reached. */
+    /** Returns one line for each of these thresholds that was reached on only one side, or on none. */
     public List<String> gaps(Threshold... thresholds) {
         List<String> gaps = new ArrayList<>();
         for (Threshold threshold : thresholds) {

@@ -38,13 +38,13 @@ public enum TransportThreshold implements Threshold {
     LINK_FRAME_BYTES(Range.limit(1 << 20)),
     /** Bytes that wait to be sent on one link; beyond it the link is cut, because the remote peer does not read. */
     LINK_SEND_QUEUE_BYTES(Range.limit(16 << 20)),
-    /** Received bytes that the loop has not taken yet; beyond it the link stops reading. */
+    /** Received bytes that the loop has not processed yet; beyond it the link stops reading. */
     LINK_RECEIVE_QUEUE_BYTES(Range.tunable(4 << 20, 1, 4_096)),
     /** Bytes of queued frames that are gathered into one write. */
     LINK_WRITE_BATCH_BYTES(Range.tunable(64 << 10, 1, 1_024)),
     /** Size of the pieces in which a message crosses a carrier that delivers only whole pieces, such as a WebSocket. */
     LINK_PIECE_BYTES(Range.tunable(2 << 10, 64, 512)),
-    /** Size of a socket's read buffer; the rest of a longer frame is read directly into the frame. */
+    /** The size of a socket's read buffer; the rest of a longer frame is read directly into the frame. */
     LINK_READ_BUFFER_BYTES(Range.tunable(512, 4, 32)),
     /** Size from which a frame is compressed. */
     LINK_COMPRESSION_MIN_BYTES(Range.tunable(256, 16, 64)),

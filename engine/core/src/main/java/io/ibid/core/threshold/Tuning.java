@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Other values for thresholds and an {@link Ablation}, for tests and the simulator. Any thread.
+ * Overrides the values of thresholds, and selects an {@link Ablation}, for tests and the simulator. Thread-safe.
  *
  * <pre>{@code
  * try (Tuning.Scope scope = Tuning.tiny(seed).recordingTo(coverage).install()) {
@@ -41,17 +41,17 @@ public final class Tuning {
     }
 
     /**
-     * The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can
-     * reuse other tests.
+     * Returns the values of production. Inside the scope of another tuning it reports to that one's coverage, so a test
+     * can reuse other tests.
      */
     public static Tuning production() {
         return drawnFrom(null);
     }
 
     /**
-     * Tiny values for a quarter, a half, three quarters or all of the tunable thresholds, as the seed says: one tiny
-     * threshold can hide the path behind another. A value depends on the seed and the threshold's name alone, so a new
-     * threshold changes no other draw.
+     * Returns a tuning with tiny values for a quarter, a half, three quarters or all of the tunable thresholds,
+     * depending on the seed: one tiny threshold can hide the path behind another. A value depends on the seed and the
+     * threshold's name alone, so a new threshold changes no other draw.
      */
     public static Tuning tiny(long seed) {
         return drawnFrom(seed);
@@ -85,19 +85,19 @@ public final class Tuning {
         return bits ^ (bits >>> 32);
     }
 
-    /** The same tuning with one value set. */
+    /** Returns the same tuning with one value set. */
     public Tuning with(Threshold threshold, long value) {
         Tuning changed = new Tuning(seed, new ConcurrentHashMap<>(values), ablation, coverage);
         changed.values.put(threshold, value);
         return changed;
     }
 
-    /** The same values, with this rule removed and no other. */
+    /** Returns the same values, with this rule removed and no other. */
     public Tuning with(Ablation other) {
         return new Tuning(seed, values, other, coverage);
     }
 
-    /** The same values, with the comparisons reported to another coverage. */
+    /** Returns the same values, with the comparisons reported to another coverage. */
     public Tuning recordingTo(ThresholdCoverage other) {
         return new Tuning(seed, values, ablation, other);
     }
@@ -124,7 +124,7 @@ public final class Tuning {
         return () -> source = previous;
     }
 
-    /** The tuning that this thread reads, or that of production. */
+    /** Returns the tuning that this thread reads, or that of production. */
     public static Tuning inForce() {
         Tuning tuning = current();
         return tuning == null ? production() : tuning;
@@ -144,7 +144,7 @@ public final class Tuning {
         return known != null ? known : values.computeIfAbsent(threshold, this::draw);
     }
 
-    /** The values that differ from production, of the thresholds that were set or have been read so far. */
+    /** Returns the values that differ from production, of the thresholds that were set or have been read so far. */
     @Override
     public String toString() {
         StringJoiner text = new StringJoiner(" ").setEmptyValue("production thresholds");

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open twice, because each of Java's ways to a file lacks something: a {@code FileChannel} is closed when a thread is
- * interrupted that uses it, and threads of the application do; a {@link RandomAccessFile} forces the file's times to
- * the disk as well, and the asynchronous channel writes on a thread of its own.
+ * A file on disk. It is opened twice, because each of Java's file APIs lacks something. A {@code FileChannel} is closed
+ * when a thread that uses it is interrupted, which application threads can be. A {@link RandomAccessFile} also fsyncs
+ * the file's timestamps. An asynchronous channel writes on a thread of its own.
  */
 final class DiskFile implements OpenFile {
     private final Path file;
@@ -20,7 +20,7 @@ final class DiskFile implements OpenFile {
     private final KnownFile known;
     private final Consumer<FilesLostException> onLost;
 
-    /** Absent while the file is only read. */
+    /** The channel that is used for fsync; null while the file is only read. */
     private @Nullable AsynchronousFileChannel disk;
 
     DiskFile(Path file, KnownFile known, Consumer<FilesLostException> onLost) throws IOException {

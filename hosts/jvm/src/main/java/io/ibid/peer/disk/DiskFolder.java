@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of the file system, which must exist. It notices what others do to it while a store is open there.
- * Thread-safe.
+ * A directory of the file system, which must exist. It detects changes that other processes make to it while a store is
+ * open there. Thread-safe.
  *
  * <p>Once the directory is no longer in its place, no file is opened or deleted. If only a file is lost,
  * {@link #verify} fails but the directory stays usable, so that closing the store can still save what it has in memory.
  */
 public final class DiskFolder implements Folder {
-    /** A write that follows a verification so closely is not worth another. Its fsync is verified in any case. */
+    /** A write within this time of a verification needs no other verification. Its fsync is verified in any case. */
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Path directory;
@@ -32,7 +32,7 @@ public final class DiskFolder implements Folder {
     private final ScanSchedule scans = new ScanSchedule();
     private FolderFence.Check otherFiles = () -> {};
 
-    /** The directory at its first use. */
+    /** The directory's stamp at its first use. */
     private volatile @Nullable FileStamp origin;
 
     private volatile @Nullable FilesLostException displacement;
@@ -49,8 +49,8 @@ public final class DiskFolder implements Folder {
     }
 
     /**
-     * For a store that confirms nothing. It may have no file open, and then not every file system keeps the directory's
-     * inode.
+     * Returns a folder for a scratch store, which acknowledges no write. Its identity is not checked: the store may
+     * have no file open, and then not every file system keeps the directory's inode.
      */
     public static DiskFolder scratch(Path directory) {
         return new DiskFolder(directory, false);

@@ -8,13 +8,16 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Makes the names in a directory durable: the content of a file may be on the disk and its name lost. */
+/**
+ * Makes the entries of a directory durable. Without that, a crash can lose a file's name although its content is on
+ * disk.
+ */
 public final class DurableDirectory {
     private DurableDirectory() {}
 
     /**
-     * Syncs the names in a directory. Does nothing where directories cannot be opened, which is where the file system
-     * cares for its names itself (Windows). Safe on an interrupted thread, unlike a {@code FileChannel}.
+     * Fsyncs the directory. Does nothing on Windows, where directories cannot be opened and the file system makes names
+     * durable itself. Safe on an interrupted thread, unlike a {@code FileChannel}.
      */
     public static void sync(Path directory) throws IOException {
         if (isPosix(directory)) {
@@ -32,13 +35,14 @@ public final class DurableDirectory {
         }
     }
 
-    /** Creates the directory and those above it that are missing, each with a durable name. */
+    /** Creates the directory and its missing parents, and makes each name durable. */
     public static void create(Path directory) throws IOException {
         create(directory, new FileAttribute<?>[0]);
     }
 
     /**
-     * As {@link #create(Path)}; a directory that this call creates is closed to other users, but not those above it.
+     * Works like {@link #create(Path)}, but closes a newly created directory to other users. Its parents get the
+     * default permissions.
      */
     public static void createPrivate(Path directory) throws IOException {
         if (isPosix(directory)) {

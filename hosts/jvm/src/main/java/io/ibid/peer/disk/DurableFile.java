@@ -13,14 +13,14 @@ import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** Small files that are there whole and durably, or not at all. */
+/** Writes small files atomically and durably. */
 public final class DurableFile {
     private DurableFile() {}
 
     /**
-     * Writes the file beside its place, syncs it and moves it there.
+     * Writes a temporary file beside the target, fsyncs it and moves it into place.
      *
-     * @param secret readable by its owner alone, where the file system knows owners
+     * @param secret whether only the owner may read the file, where the file system has owners
      */
     public static void write(Path file, byte[] content, boolean secret) throws IOException {
         FolderFence.check(file);
@@ -82,14 +82,14 @@ public final class DurableFile {
         return Files.getFileStore(file).supportsFileAttributeView(AclFileAttributeView.class);
     }
 
-    /** Makes a file that must not be there yet, and its name durable. */
+    /** Creates an empty file, which must not exist yet, and makes its name durable. */
     public static void createEmpty(Path file) throws IOException {
         FolderFence.check(file);
         Files.createFile(file);
         DurableDirectory.syncName(file);
     }
 
-    /** Moves a synced file to its place and syncs the directory, without which the new name could be lost. */
+    /** Moves an fsynced file into place and fsyncs the directory, without which the new name could be lost. */
     public static void move(Path from, Path to) throws IOException {
         FolderFence.check(to);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -11,13 +11,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one {@code stat} tells of a file or directory.
+ * The result of one {@code stat} of a file or directory.
  *
- * @param key the device and inode, which are unique and stable only while the file is open. Null on Windows, which lets
- *     nobody remove or rename an open file
+ * @param key the device and inode, which are unique and stable only while the file is open. Null on Windows, where an
+ *     open file cannot be removed or renamed
  */
 public record FileStamp(@Nullable Object key, long size, FileTime modified) {
-    /** Null if nothing has that path. */
+    /** Returns the stamp, or null if the path does not exist. */
     public static @Nullable FileStamp of(Path path) throws IOException {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);

@@ -12,7 +12,7 @@ public final class FilesLostException extends IOException {
         super(event + " while the database was open");
     }
 
-    /** The failure of the storage that has lost them. */
+    /** Returns the failure that the affected storage reports. */
     public PermanentStorageException toFailure() {
         return new PermanentStorageException(String.valueOf(getMessage()), this);
     }

@@ -8,20 +8,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps this process from writing into a folder that only has the name of one that it has locked. Files are opened by
- * their path, and after a rename that path may lead into another folder. So whoever creates, replaces or deletes a file
- * passes {@link #check} first. Thread-safe.
+ * Keeps this process from writing into a folder that has replaced one that it has locked. Files are opened by their
+ * path, and after a rename that path may lead into another folder. So all code that creates, replaces or deletes a file
+ * calls {@link #check} first. Thread-safe.
  */
 public final class FolderFence implements AutoCloseable {
     private static final Map<Path, List<FolderFence>> FENCES = new ConcurrentHashMap<>();
 
     /**
-     * A condition for writing below a folder. It runs before each confirmation, so it must be cheap. The log's files
-     * pass it too, so it holds no lock while it logs.
+     * A condition for writing below a folder. It runs before each acknowledgement of a write, so it must be cheap. Log
+     * files are checked too, so it must hold no lock while it logs.
      */
     @FunctionalInterface
     public interface Check {
-        /** @throws FilesLostException if the condition is broken for good */
+        /** @throws FilesLostException if the condition is permanently broken */
         void run() throws IOException;
     }
 
@@ -33,7 +33,10 @@ public final class FolderFence implements AutoCloseable {
         this.check = check;
     }
 
-    /** The check guards all paths below the folder until the fence is closed. Earlier fences are checked first. */
+    /**
+     * Returns a fence whose check guards all paths below the folder until the fence is closed. Earlier fences are
+     * checked first.
+     */
     public static FolderFence around(Path folder, Check check) {
         FolderFence fence = new FolderFence(folder.toAbsolutePath().normalize(), check);
         FENCES.merge(
@@ -44,7 +47,7 @@ public final class FolderFence implements AutoCloseable {
         return fence;
     }
 
-    /** Passes for a path outside all fences. */
+    /** Runs the checks of all fences around the path, if there are any. */
     public static void check(Path path) throws IOException {
         for (Path folder = path.toAbsolutePath().normalize(); folder != null; folder = folder.getParent()) {
             for (FolderFence fence : FENCES.getOrDefault(folder, List.of())) {

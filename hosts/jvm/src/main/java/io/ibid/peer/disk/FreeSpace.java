@@ -7,7 +7,10 @@ import java.nio.file.Path;
 public final class FreeSpace {
     private FreeSpace() {}
 
-    /** The bytes that this process may still write in the directory; unlimited if its file system reports no size. */
+    /**
+     * Returns the bytes that this process may still write in the directory; unlimited if its file system reports no
+     * size.
+     */
     public static long of(Path directory) {
         File file = directory.toFile();
         long usable = file.getUsableSpace();

@@ -10,11 +10,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this process knows of a file that a store relies on, to tell whether another one has changed it. Thread-safe.
+ * The known state of a file that a store relies on, used to detect that another process has changed the file.
+ * Thread-safe.
  *
- * <p>A file that is overwritten in place keeps its inode, and perhaps its length. So the beginning of the store's own
- * last overwrite is kept as a witness, and read back before the next. Files that only grow need none: an older version
- * of them is shorter.
+ * <p>A file that is overwritten in place keeps its inode, and perhaps its length. So the first bytes of the store's own
+ * last overwrite are kept as a witness, and read back before the next write. Files that only grow need no witness: an
+ * older version of them is shorter.
  */
 final class KnownFile {
     private static final int WITNESS_BYTES = 64;
@@ -22,7 +23,7 @@ final class KnownFile {
 
     private final Path path;
 
-    /** The stamp at the opening; null while the file is closed. */
+    /** The stamp from when the file was opened; null while the file is closed. */
     private @Nullable FileStamp opened;
 
     private long length;
@@ -82,7 +83,8 @@ final class KnownFile {
                     throw lost("overwritten");
                 }
             } catch (FileNotFoundException noDescriptor) {
-                // That must not fail a write to an open file. The next write to this file reads the witness itself.
+                // A lack of file descriptors must not fail a write to an open file. The next write to this file reads
+                // the witness itself.
                 return;
             }
         }

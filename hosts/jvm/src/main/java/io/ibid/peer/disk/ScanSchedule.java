@@ -5,18 +5,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from one {@code stat} of a directory whether its files must be looked at. Removing or renaming a file changes
- * the directory's time. That time has a coarse clock, so it is trusted only once it has stood still for longer than a
- * tick, as in Git's index. For one thread at a time.
+ * Decides from one {@code stat} of a directory whether its files must be checked. Removing or renaming a file changes
+ * the directory's modification time. That time comes from a coarse clock, so it is trusted only once it has been
+ * unchanged for longer than a tick, as in Git's index. Not thread-safe.
  */
 public final class ScanSchedule {
     /** Longer than a tick of the kernel's clock. */
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** For a file system that keeps whole seconds; FAT keeps every other one. */
+    /** The tick of a file system that stores whole seconds. FAT stores only even ones. */
     private static final long COARSE_TICK_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Overwriting a file in place changes no directory. */
+    /** The longest time between scans. Overwriting a file in place does not change the directory's time. */
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private @Nullable FileTime modified;
@@ -24,7 +24,7 @@ public final class ScanSchedule {
     private long seenAtNs;
     private long scannedAtNs;
 
-    /** A scan stays due until {@link #onScanned}. */
+    /** Returns whether a scan is due. It stays due until {@link #onScanned} is called. */
     public boolean isDue(FileStamp directory) {
         nowNs = System.nanoTime();
         if (!directory.modified().equals(modified)) {
@@ -36,7 +36,7 @@ public final class ScanSchedule {
         return scannedAtNs - seenAtNs < tickNs || nowNs - scannedAtNs >= INTERVAL_NS;
     }
 
-    /** A scan that began after the last {@link #isDue} has found no fault. */
+    /** Records that a scan that began after the last {@link #isDue} has found no fault. */
     public void onScanned() {
         scannedAtNs = nowNs;
     }

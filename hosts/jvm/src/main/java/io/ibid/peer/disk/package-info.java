@@ -1,4 +1,4 @@
-/** Files and directories whose names survive a power cut as well as their content. */
+/** Files and directories on disk, written so that both their names and their content survive a power cut. */
 @NullMarked
 package io.ibid.peer.disk;
 

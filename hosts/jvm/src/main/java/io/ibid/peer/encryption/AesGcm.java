@@ -20,7 +20,10 @@ final class AesGcm implements FileCipher {
     /** A provider may keep a buffer of the largest message, so larger ones do not use {@link #opener}. */
     private static final int OPENER_BYTES_MAX = 16 << 10;
 
-    /** Keeps this key's schedule. The thread's cipher would compute it again whenever a read moves to another file. */
+    /**
+     * A cipher for decryption that keeps this key's schedule. The thread's cipher would compute it again whenever a
+     * read moves to another file.
+     */
     private final AtomicReference<@Nullable Cipher> opener = new AtomicReference<>();
 
     private final SecretKeySpec key;
@@ -35,7 +38,10 @@ final class AesGcm implements FileCipher {
         return new AesGcm(key, OF_THREAD::get);
     }
 
-    /** Takes a new {@link Cipher} for each call, because a used one refuses to seal the same file name again. */
+    /**
+     * Returns a cipher that creates a new {@link Cipher} for each call, because a used one refuses to seal the same
+     * file name again.
+     */
     static AesGcm forMessage(byte[] key) {
         return new AesGcm(key, AesGcm::newCipher);
     }

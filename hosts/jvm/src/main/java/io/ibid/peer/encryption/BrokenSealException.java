@@ -2,7 +2,7 @@ package io.ibid.peer.encryption;
 
 import java.io.IOException;
 
-/** Encrypted bytes are not those that were written. */
+/** Thrown when encrypted bytes fail authentication, because they are not those that were written. */
 public final class BrokenSealException extends IOException {
     private static final long serialVersionUID = 1L;
 

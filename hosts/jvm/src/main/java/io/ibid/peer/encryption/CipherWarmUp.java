@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 
 /**
- * HotSpot uses the processor's AES instructions only in code that C2 has compiled, and C2 waits for thousands of calls,
- * whatever their size. Until then the cipher is more than ten times slower. So once a process shows that it has much to
- * seal or open, a thread makes these calls with tiny messages.
+ * Warms up the AES cipher. HotSpot uses the processor's AES instructions only in code that C2 has compiled, and C2
+ * waits for thousands of calls, whatever their size. Until then the cipher is more than ten times slower. So once a
+ * process has encrypted or decrypted a certain amount, a thread makes these calls with tiny messages.
  */
 final class CipherWarmUp {
     private static final int ROUNDS = 10_000;
@@ -32,7 +32,7 @@ final class CipherWarmUp {
         byte[] plain = new byte[MESSAGE_BYTES];
         byte[] sealed = new byte[MESSAGE_BYTES + CipherProvider.TAG_BYTES];
         for (int round = 0; round < ROUNDS; round++) {
-            // Varied lengths, or the first real block would leave the compiled paths.
+            // The lengths vary, or else the first real block would leave the compiled paths.
             int length = MESSAGE_BYTES - round % 16;
             cipher.seal(round, plain, length, sealed, 0);
             cipher.open(round, sealed, 0, length + CipherProvider.TAG_BYTES, plain);

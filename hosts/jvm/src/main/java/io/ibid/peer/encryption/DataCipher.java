@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * through. Thread-safe.
  *
  * <p>The data key itself encrypts nothing. Each message and each file of a store has a key of its own, derived from a
- * random salt and from a context that says where it belongs. No counter is stored, so neither a crash nor a copy of the
- * folder can repeat a nonce.
+ * random salt and from a context that identifies it. No counter is stored, so neither a crash nor a copy of the folder
+ * can repeat a nonce.
  */
 public final class DataCipher {
     public static final DataCipher NONE = new DataCipher(null, null);
 
     private static final int SALT_BYTES = StoreCipher.SALT_BYTES;
 
-    /** What sealing adds to a message: the salt before it, and the tag after it. */
+    /** The bytes that sealing adds to a message: the salt before it, and the tag after it. */
     public static final int OVERHEAD_BYTES = SALT_BYTES + CipherProvider.TAG_BYTES;
 
     private static final byte FOR_MESSAGE = 1;
@@ -52,7 +52,7 @@ public final class DataCipher {
         return new DataCipher(provider, provider.randomBytes(EncryptionKey.BYTES));
     }
 
-    /** Only a cipher that encrypts has one. */
+    /** Returns the provider. Only a cipher that encrypts has one. */
     public CipherProvider provider() {
         return Objects.requireNonNull(provider);
     }
@@ -73,7 +73,7 @@ public final class DataCipher {
         return Hkdf.expand(provider(), key(), new byte[] {use}, salt, context.getBytes(UTF_8));
     }
 
-    /** @param context the message opens only with the same one */
+    /** @param context must be given again to open the message */
     public byte[] seal(String context, byte[] plain) {
         return encrypts() ? seal(provider().randomBytes(SALT_BYTES), context, plain) : plain;
     }
@@ -103,7 +103,7 @@ public final class DataCipher {
         return toText(seal(salt, NAME_CONTEXT, name.getBytes(UTF_8)));
     }
 
-    /** Returns null for a file name that {@link #sealName} has not made. */
+    /** Returns null for a file name that {@link #sealName} did not return. */
     public @Nullable String openName(String sealed) {
         return openText(NAME_CONTEXT, sealed);
     }
@@ -143,12 +143,18 @@ public final class DataCipher {
         return "file " + file.getFileName();
     }
 
-    /** The stream is complete only once it is closed. No two streams under one key may have the same name. */
+    /**
+     * Returns a stream that seals the data written to it. The output is complete only once the stream is closed. No two
+     * streams under one key may have the same name.
+     */
     public OutputStream sealing(String name, OutputStream out) {
         return encrypts() ? new SealedStream.Output(this, name, out) : out;
     }
 
-    /** Its reads return only authentic bytes, and throw {@link BrokenSealException} at damage or a premature end. */
+    /**
+     * Returns a stream whose reads return only authentic bytes, and throw {@link BrokenSealException} at damage or a
+     * premature end.
+     */
     public InputStream opening(String name, InputStream in) {
         return encrypts() ? new SealedStream.Input(this, name, in) : in;
     }

@@ -38,7 +38,7 @@ public final class EncryptionKey {
         return JcaProvider.INSTANCE.randomBytes(count);
     }
 
-    /** Returns the magic, the scheme, the sealed data key and a CRC-32, which tells damage from a wrong key. */
+    /** Returns the magic, the scheme, the sealed data key and a CRC-32, which distinguishes damage from a wrong key. */
     public byte[] wrap(DataCipher data) {
         byte[] sealed = wrapping.seal(CONTEXT, data.key());
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + sealed.length + Integer.BYTES);
@@ -87,7 +87,7 @@ public final class EncryptionKey {
         return other instanceof EncryptionKey that && MessageDigest.isEqual(wrapping.key(), that.wrapping.key());
     }
 
-    /** Constant, so that it reveals nothing. */
+    /** Returns a constant, so that the hash code reveals nothing about the key. */
     @Override
     public int hashCode() {
         return BYTES;

@@ -10,13 +10,13 @@ import java.util.function.Predicate;
 /**
  * The rule for the two files that hold a folder's wrapped data key. Either one opens the folder, and the caller then
  * rewrites the other if it differs. A rotation replaces the first and then the second, so after a crash between the two
- * both keys open the folder, until one has.
+ * both keys open the folder, until one of them has been used to open it.
  */
 public final class KeyCopies {
     /** Release 0.3.0 knows only the first. */
     public static final List<String> FILES = List.of("ibid_encryption", "ibid_encryption.copy");
 
-    /** @param wrapped what both files must hold */
+    /** @param wrapped the content that both files must have */
     @SuppressWarnings("ArrayRecordComponent")
     public record Unwrapped(DataCipher cipher, byte[] wrapped) {}
 
@@ -24,7 +24,7 @@ public final class KeyCopies {
 
     /**
      * @param first the content of the first file; empty if it is missing
-     * @param isRight whether a data key opens the folder's other files. It is asked only if the copies differ, as when
+     * @param isRight whether a data key opens the folder's other files. It is called only if the copies differ, as when
      *     one is from before a re-encryption
      * @throws IbidException as {@link EncryptionKey#unwrap}; {@code encryption/metadata-corrupt} only if both copies
      *     are damaged

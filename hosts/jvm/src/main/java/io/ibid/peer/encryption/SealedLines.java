@@ -16,8 +16,8 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log files, in which each line is a message in base64url with a final period. So such a file can still be appended to,
- * read from its end and thinned out, and a crash costs one line. Without encryption, lines pass through.
+ * Encrypts log files line by line: each line is a message in base64url with a final period. So such a file can still be
+ * appended to, read from its end and filtered, and a crash costs one line. Without encryption, lines pass through.
  */
 public final class SealedLines {
     private static final String CONTEXT = "line";
@@ -29,7 +29,7 @@ public final class SealedLines {
 
     private SealedLines() {}
 
-    /** Neither the line nor the result ends with a line break. */
+    /** Seals one line. Neither the line nor the result ends with a line break. */
     public static String seal(DataCipher cipher, String line) {
         return cipher.encrypts() ? DataCipher.toText(cipher.seal(CONTEXT, line.getBytes(UTF_8))) + END : line;
     }
@@ -47,8 +47,8 @@ public final class SealedLines {
     }
 
     /**
-     * Of a line that does not open: true if it was written completely, false if a crash or a full disk has cut it
-     * short.
+     * Classifies a line that does not open: returns true if it was written completely, and false if a crash or a full
+     * disk has truncated it.
      */
     public static boolean isDamaged(DataCipher cipher, String stored) {
         return stored.contains(END) || openWithoutEnd(cipher, stored) != null;
@@ -65,7 +65,7 @@ public final class SealedLines {
         return damaged.get();
     }
 
-    /** Seals each line into the stream. */
+    /** Returns a sink that seals each line into the stream. */
     public static Sink writer(OutputStream out, DataCipher cipher) {
         return line -> out.write((seal(cipher, line) + "\n").getBytes(UTF_8));
     }

@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * A stream as numbered messages of 64 KiB. Only the last one is shorter, and may be empty, so a truncated stream is
- * detected.
+ * Encrypts a stream as numbered messages of 64 KiB. Only the last one is shorter, and may be empty, so a truncated
+ * stream is detected.
  */
 final class SealedStream {
     static final int SEGMENT_BYTES = 64 << 10;
@@ -92,7 +92,9 @@ final class SealedStream {
             return length == 0 ? 0 : current().read(into, offset, length);
         }
 
-        /** Zero only at the end, because a gzip reader asks this whether another member follows. */
+        /**
+         * Returns zero only at the end, because a gzip reader calls this to find out whether another member follows.
+         */
         @Override
         public int available() throws IOException {
             return current().available();

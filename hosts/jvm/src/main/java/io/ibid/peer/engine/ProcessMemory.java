@@ -3,7 +3,7 @@ package io.ibid.peer.engine;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.peer.platform.Host;
 
-/** All databases and stores of the process share its heap. */
+/** The memory budget of the process. All databases and stores in the process share its heap. */
 public final class ProcessMemory {
     public static final MemoryBudget BUDGET = new MemoryBudget(Host.current().budgetedHeapBytes());
 

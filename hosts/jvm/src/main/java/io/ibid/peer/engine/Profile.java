@@ -6,26 +6,29 @@ package io.ibid.peer.engine;
  */
 public enum Profile {
     /**
-     * For devices: 12 MB of memory for writes, and 4 MB for each file that is being made; what is read stays in the
-     * system's cache of files.
+     * For devices: 12 MB of memory for writes, and 4 MB for each file that is being written. Reads rely on the
+     * operating system's file cache.
      */
     SMALL(4 << 20, 8 << 10, 4 << 20, 2),
 
-    /** For servers: fewer and larger flushes, two compactions beside a flush. */
+    /** For servers: fewer and larger flushes, and two compactions beside a flush. */
     SERVER(64 << 20, 8 << 10, 64 << 20, 4);
 
     /**
-     * What is gathered in memory before it becomes a file. The journal to replay after a crash is at most four times
+     * The size at which a memtable is flushed to a file. The journal to replay after a crash is at most four times
      * this.
      */
     public final long writeBufferBytes;
 
-    /** What one read has to check: small blocks favour point reads, large ones scans. */
+    /**
+     * The size of a data block, all of which a read must verify. Small blocks favour point reads, and large ones favour
+     * scans.
+     */
     public final long blockBytes;
 
     public final long tableFileBytes;
 
-    /** Flushes and compactions at once. */
+    /** The number of concurrent flushes and compactions. */
     public final int backgroundJobs;
 
     Profile(long writeBufferBytes, long blockBytes, long tableFileBytes, int backgroundJobs) {

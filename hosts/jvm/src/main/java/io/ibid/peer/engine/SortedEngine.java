@@ -32,8 +32,8 @@ public final class SortedEngine implements StoreEngine {
     private static final Logger LOG = Logs.of(SortedEngine.class);
 
     /**
-     * Flushes and merges for all stores of the process. Each store queues a bounded number of steps, and idle threads
-     * end.
+     * The executor of flushes and merges for all stores of the process. Each store queues a bounded number of steps,
+     * and idle threads end.
      */
     private static final ScheduledThreadPoolExecutor BACKGROUND = new ScheduledThreadPoolExecutor(
             Math.max(2, Runtime.getRuntime().availableProcessors() / 4), Threads.daemons("ibid-store"));

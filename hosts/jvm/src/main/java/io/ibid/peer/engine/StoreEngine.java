@@ -25,14 +25,17 @@ public interface StoreEngine {
     Storage scratch(Path directory);
 
     /**
-     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Drops nothing from the
-     * damaged files.
+     * Creates a store with the readable data of a damaged one, and finishes the salvage on it. Leaves the damaged files
+     * whole.
      *
-     * @param target absent or empty
+     * @param target a directory that is absent or empty
      */
     void salvage(Path damaged, Path target, StoreSalvage salvage) throws IOException;
 
-    /** The store as a device keeps it, if this engine can repair it in place; else null. */
+    /**
+     * Returns the files of a store that this engine can repair in place, as a device needs; null if the engine cannot
+     * do that.
+     */
     default @Nullable StoreFiles repairedInPlace(Path directory, Profile profile) {
         return null;
     }

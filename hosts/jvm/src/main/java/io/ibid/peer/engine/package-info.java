@@ -1,6 +1,6 @@
 /**
- * What a folder needs of a storage engine, so that the SDK depends on none in particular. Begin with
- * {@link io.ibid.peer.engine.StoreEngine}.
+ * The interface between a database folder and a storage engine, so that the SDK depends on no particular engine. Begin
+ * with {@link io.ibid.peer.engine.StoreEngine}.
  */
 @NullMarked
 package io.ibid.peer.engine;

@@ -12,7 +12,7 @@ public enum DiscoveryThreshold implements Threshold {
     MDNS_QUERY_INTERVAL_MS(Range.limit(60_000)),
     /** Time for which the queries stay frequent after a service has expired without a goodbye. */
     MDNS_SEARCH_MS(Range.limit(3_600_000)),
-    /** Services of one interface that can be known answers; further ones respond to every query. */
+    /** Services of one interface that a query lists as known answers; further ones respond to every query. */
     MDNS_CACHED_SERVICES(Range.limit(1_024)),
     /**
      * A jump of the clock between two scans of the interfaces that means the device has slept; discovery then starts
@@ -22,7 +22,9 @@ public enum DiscoveryThreshold implements Threshold {
 
     /** Addresses in one announcement, so that it fits one string of a TXT record. */
     ANNOUNCED_ADDRESSES(Range.limit(6)),
-    /** Time for which an announcement counts unless it is repeated, whatever it asks for. */
+    /**
+     * The longest time for which an announcement stays valid unless it is repeated, even if it specifies a longer one.
+     */
     ANNOUNCEMENT_TTL_MS(Range.limit(120_000)),
     /** Announcements of neighbours that are kept; further ones are ignored until others expire. */
     NEIGHBOUR_ANNOUNCEMENTS(Range.limit(1_024)),

@@ -26,8 +26,8 @@ public enum RadioThreshold implements Threshold {
     /** Tokens whose first address is remembered; those heard longest ago are dropped. */
     RADIO_TOKEN_ORIGINS(Range.limit(512)),
     /**
-     * Time for which a token is heard only from other addresses, before its origin counts as an address that was given
-     * up.
+     * A token's origin counts as an abandoned address once the token has been heard only from other addresses for this
+     * long.
      */
     RADIO_MISSED_ORIGIN_MS(Range.limit(3_000)),
     /** Addresses of strangers that are counted. */

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * RocksDB's own form of a batch, which is what it takes in one native call and what the journal keeps: 8 bytes that
- * RocksDB fills in, the number of operations (4 bytes, lowest first), then each as its kind, its key and, of a put, its
- * value.
+ * Encodes a batch in RocksDB's own format, which RocksDB accepts in one native call and which the journal stores. The
+ * format is: 8 bytes that RocksDB fills in, the number of operations (4 bytes, little-endian), and then each operation
+ * as its kind, its key and, for a put, its value.
  */
 final class BatchForm {
 
@@ -44,7 +44,7 @@ final class BatchForm {
         return form.array();
     }
 
-    /** The batch of a form, with a plain removal for each removal: it may be written over any state. */
+    /** Decodes a batch. Every removal becomes a plain one, so that the batch can be written over any state. */
     static Batch read(byte[] form) {
         ByteReader in = new ByteReader(form, HEADER_BYTES, form.length);
         Batch batch = new Batch();

@@ -13,7 +13,7 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
 /**
- * Finds where SST files hold values that were removed or overwritten. One use.
+ * Finds where SST files hold values that were removed or overwritten. Used once.
  *
  * <p>RocksDB counts entries, not the bytes that they hide, and cannot know that 6,000 small tombstones cover 120 MB.
  * This class cuts the key space into slices of about equal size on disk, reads a sample at the start of each, and
@@ -26,7 +26,7 @@ final class DeadData {
 
     private static final KeyNumbers KEYS = new KeyNumbers(64);
 
-    /** What an SST file adds to a key and its value: sequence number, kind and lengths. */
+    /** The bytes that an SST file adds to a key and its value: sequence number, kind and lengths. */
     private static final int ENTRY_OVERHEAD_BYTES = 12;
 
     private static final byte[] NO_BYTES = {};
@@ -51,7 +51,7 @@ final class DeadData {
         this.sliceBytes = Math.max(storeBytes / SLICES, 4 * DiskThreshold.RECLAIM_SAMPLE_BYTES.value());
     }
 
-    /** The spans in which a compaction pays, in key order. */
+    /** Returns the spans in which a compaction is worthwhile, in key order. */
     static List<Span> find(RocksDB database, long storeBytes) throws RocksDBException {
         DeadData search = new DeadData(database, storeBytes);
         search.split(BigInteger.ZERO, KEYS.last(), storeBytes);
@@ -96,7 +96,7 @@ final class DeadData {
                     end = entries.key();
                     break;
                 }
-                // Given an empty array, these calls tell the length and copy nothing.
+                // Given an empty array, these calls return the length and copy nothing.
                 liveBytes += entries.key(NO_BYTES) + entries.value(NO_BYTES) + ENTRY_OVERHEAD_BYTES;
             }
             entries.status();

@@ -27,11 +27,11 @@ import org.rocksdb.Slice;
 import org.slf4j.Logger;
 
 /**
- * Makes removed values leave the files, however few they are: it deletes the journal, and compacts the ranges of their
+ * Erases removed values from the files, however few they are: it deletes the journal, and compacts the ranges of their
  * keys.
  *
- * <p>A compaction keeps what an open snapshot sees, so it is repeated when such a snapshot closes. A marker file makes
- * the next process finish the work. Thread-safe; the work runs on a thread of its own.
+ * <p>A compaction keeps the values that an open snapshot sees, so it is repeated when such a snapshot closes. A marker
+ * file makes the next process finish the work. Thread-safe; the work runs on a thread of its own.
  */
 final class Eraser implements AutoCloseable {
     private static final Logger log = Logs.of(Eraser.class);
@@ -42,7 +42,7 @@ final class Eraser implements AutoCloseable {
     /** Erasing takes at most a tenth of one thread's time, however often it is requested. */
     private static final int REST_PER_WORK = 9;
 
-    /** What RocksDB reports as the oldest snapshot when none is open. */
+    /** The value that RocksDB reports as the oldest snapshot when none is open. */
     private static final long NO_SNAPSHOT = 0;
 
     private final Path directory;
@@ -79,7 +79,7 @@ final class Eraser implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** The marker does not say which keys an earlier process had left to do. */
+    /** Resumes the erasure of an earlier process. The marker does not record the keys, so all tables are compacted. */
     void opened() {
         if (isPendingIn(directory)) {
             erase(Keys.TABLES.stream().map(table -> new byte[] {table}).toList());
@@ -174,7 +174,7 @@ final class Eraser implements AutoCloseable {
         checkpoint.run();
         for (byte[] from : prefixes) {
             byte[] to = Keys.after(from);
-            // A compaction that fills the disk would make RocksDB refuse writes.
+            // A compaction that fills the disk would make RocksDB reject writes.
             long neededBytes = 2 * bytesBetween(from, to);
             if (FreeSpace.of(directory) < neededBytes) {
                 throw new IOException("the compaction needs " + neededBytes + " free bytes");
@@ -195,7 +195,7 @@ final class Eraser implements AutoCloseable {
         return database.getLongProperty("rocksdb.oldest-snapshot-sequence");
     }
 
-    /** Works for a bounded time before the store is closed. */
+    /** Continues a pending erasure for a bounded time before the store is closed. */
     void finish() {
         if (isPending) {
             CompletableFuture.runAsync(this::run, thread)

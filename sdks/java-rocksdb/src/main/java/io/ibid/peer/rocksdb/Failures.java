@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Turns what RocksDB reports into errors that name the store and, where RocksDB tells it, the file. */
+/** Translates RocksDB's exceptions into errors that name the store and, where RocksDB reports it, the file. */
 final class Failures {
 
     private static final Pattern FILE = Pattern.compile("([0-9]{6,}\\.(?:sst|ldb|log)|MANIFEST-[0-9]+|CURRENT)");
 
-    /** RocksDB has no status for a lock that is taken: these are its messages on POSIX and on Windows. */
+    /** RocksDB has no status for a lock that is held elsewhere, so these are its messages on POSIX and on Windows. */
     private static final Pattern LOCKED =
             Pattern.compile("While lock file|lock hold by current process|Failed to create lock file");
 
@@ -29,7 +29,7 @@ final class Failures {
         Status status = cause.getStatus();
         Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
         String message = PinnedDirectory.unpinned(String.valueOf(cause.getMessage()), directory);
-        // The user chooses the path, so no word in it may count.
+        // The user chooses the path, so words in it must not affect the classification.
         String words = message.replace(directory.toString(), "");
         if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(words)) {
             return new DamagedFileException(
@@ -51,7 +51,8 @@ final class Failures {
     }
 
     /**
-     * The I/O error of a write to the memtable, or of an ingestion, stops RocksDB. It resumes only after a full disk.
+     * Translates the failure of a write. An I/O error in a write to the memtable or in an ingestion stops RocksDB,
+     * which resumes only if the cause was a full disk.
      */
     static IbidException ofWrite(Path directory, RocksDBException cause) {
         IbidException failure = of(directory, "write to", cause);
@@ -66,19 +67,19 @@ final class Failures {
                 : failure;
     }
 
-    /** The Java binding has no code for RocksDB's PathNotFound. */
+    /** Returns whether a file is missing. The Java binding has no code for RocksDB's PathNotFound. */
     static boolean isMissingFile(RocksDBException cause) {
         return String.valueOf(cause.getMessage()).contains("No such file");
     }
 
-    /** Nothing else about a file keeps it from being mapped for an invalid argument. */
+    /** Returns whether a table file is empty, which is the only reason for mmap to report an invalid argument here. */
     private static boolean isEmptyTable(String message) {
         return message.contains("mmap file") && message.contains("Invalid argument");
     }
 
     /** @param action as in {@link #of(Path, String, RocksDBException)} */
     static IbidException of(Path directory, String action, IOException cause) {
-        // The system's message is in the user's language.
+        // The operating system's message is localized, so the free space shows whether the disk is full.
         String reason =
                 DiskThreshold.DISK_FULL_BYTES.isReachedBy(directory.toFile().getUsableSpace())
                         ? ""

@@ -19,12 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code ibid_manifest}: the least lengths of the files that would pass for whole if they lost their end.
- * Thread-safe.
+ * The file {@code ibid_manifest}, which records the minimum lengths of the files whose truncation would otherwise go
+ * unnoticed. Thread-safe.
  *
- * <p>Its first line is about RocksDB's manifest. RocksDB takes one that ends early for an older state of the store, and
- * deletes the SST files that it does not name: all documents, at worst. The line is renewed before the journal lets go
- * of anything that SST files hold. The position at which the journal began follows, and a line for each of its files.
+ * <p>Its first line is about RocksDB's manifest. RocksDB mistakes a truncated manifest for an older state of the store,
+ * and deletes the SST files that it does not name: all documents, at worst. The line is updated before the journal
+ * drops any entry that the SST files hold. It is followed by the position at which the journal began, and by a line for
+ * each journal file.
  */
 final class FileLengths implements Journal.Lengths {
     private static final String FILE = "ibid_manifest";
@@ -49,7 +50,7 @@ final class FileLengths implements Journal.Lengths {
     }
 
     /**
-     * Reads the file, where there is one.
+     * Reads the file, if it exists.
      *
      * @throws IbidException {@code store/corrupt} when it is damaged
      */
@@ -61,8 +62,8 @@ final class FileLengths implements Journal.Lengths {
     }
 
     /**
-     * @throws IbidException {@code store/corrupt}, naming the file, when the manifest is shorter than what was loaded
-     *     says
+     * @throws IbidException {@code store/corrupt}, naming the file, when the manifest is shorter than its recorded
+     *     length
      */
     synchronized void checkManifest() throws IOException {
         if (manifest.isEmpty()) {
@@ -71,8 +72,8 @@ final class FileLengths implements Journal.Lengths {
         if (!Files.exists(directory.resolve("CURRENT"))) {
             throw damaged("CURRENT", "is missing");
         }
-        // Each opening begins another manifest. A crash just then leaves the line of the one before, and so may a
-        // backup.
+        // Each opening starts a new manifest. After a crash at that moment, or in a backup, the line may still name the
+        // previous one.
         Path file = directory.resolve(manifest);
         if (manifest.equals(currentManifest(directory)) && Files.exists(file) && Files.size(file) < manifestBytes) {
             throw damaged(manifest, "is truncated: it had " + manifestBytes + " bytes according to " + FILE);
@@ -105,13 +106,16 @@ final class FileLengths implements Journal.Lengths {
         try (AsynchronousFileChannel file =
                 AsynchronousFileChannel.open(directory.resolve(manifest), StandardOpenOption.WRITE)) {
             manifestBytes = file.size();
-            // A compaction may just be appending. What a power cut takes back of that must not look like damage.
+            // A compaction may be appending right now. If a power cut undoes that append, it must not look like damage.
             file.force(false);
         }
         write();
     }
 
-    /** The journal is empty, and continues at this position. It is recorded with the first file. */
+    /**
+     * Records that the journal is empty and continues at this position. The position is written together with the first
+     * file.
+     */
     synchronized void beginAt(long position) {
         begin = position;
     }
@@ -142,8 +146,8 @@ final class FileLengths implements Journal.Lengths {
     }
 
     /**
-     * In place when the length stays, as it mostly does: a disk writes one sector whole or not at all, and a new file
-     * costs two fsyncs.
+     * Writes the file, in place if its length stays the same, as it mostly does. A disk writes one sector atomically,
+     * and a new file costs two fsyncs.
      */
     private void write() throws IOException {
         StringBuilder lines = new StringBuilder(line(manifest, manifestBytes));
@@ -170,7 +174,7 @@ final class FileLengths implements Journal.Lengths {
         return name + " " + "0".repeat(DIGITS - digits.length()) + digits + "\n";
     }
 
-    /** The name of the manifest in force, or whatever a damaged CURRENT says. */
+    /** Returns the name of the current manifest, or the content of CURRENT if that is damaged. */
     static String currentManifest(Path directory) throws IOException {
         return Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
                 .strip();

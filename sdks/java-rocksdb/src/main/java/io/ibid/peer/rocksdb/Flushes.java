@@ -6,8 +6,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Tells whether to start a flush. When one fails on a full disk, RocksDB rejects writes until a whole memtable would
- * fit, however little it has to flush.
+ * Decides whether the disk has space for a flush. When a flush fails on a full disk, RocksDB rejects writes until a
+ * whole memtable would fit, however little it has to flush.
  */
 final class Flushes {
     private Flushes() {}

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Stands before a native object: any number of callers may be inside, and the one who shuts the gate waits until all of
- * them are out. After that the object may be freed, because everyone who comes later is turned away with an exception.
+ * Guards a native object against use after it is freed. Any number of callers may be inside the gate, and the thread
+ * that shuts it waits until all have left. The object may then be freed, because later callers get an exception.
  *
- * <p>A read-write lock would do the same for ten times the price; this is one atomic addition to enter and one to
+ * <p>A read-write lock would do the same at ten times the cost: this needs one atomic addition to enter and one to
  * leave. Thread-safe.
  */
 final class Gate {
 
-    /** The sign bit of {@link #state}; the other bits count who is inside. */
+    /** The sign bit of {@link #state}; the other bits count the callers inside. */
     private static final long SHUT = Long.MIN_VALUE;
 
     private static final long WAIT_NS = 20_000;
@@ -27,7 +27,10 @@ final class Gate {
         this.name = name;
     }
 
-    /** Must be followed by {@link #leave}, whatever happens. */
+    /**
+     * Enters the gate, or throws if it is shut. The caller must call {@link #leave} afterwards, even after an
+     * exception.
+     */
     void enter() {
         if (state.getAndIncrement() < 0) {
             state.getAndDecrement();
@@ -39,7 +42,9 @@ final class Gate {
         state.getAndDecrement();
     }
 
-    /** Lets no one in from now on and waits until nobody is inside; false if the gate was shut already. */
+    /**
+     * Rejects all further callers, and waits until those inside have left. Returns false if the gate was already shut.
+     */
     boolean shut() {
         long before = state.getAndUpdate(inside -> inside | SHUT);
         if (before < 0) {
@@ -51,7 +56,7 @@ final class Gate {
         return true;
     }
 
-    /** Undoes {@link #shut}; only for the one who shut. */
+    /** Undoes {@link #shut}. Only the thread that shut the gate may call this. */
     void reopen() {
         state.getAndUpdate(inside -> inside & ~SHUT);
     }

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 /**
  * Writes each batch to the journal and to RocksDB, whose own log is off.
  *
- * <p>RocksDB keeps what is new in memory and writes it to files when there is enough of it, always a whole beginning of
- * all that was written. With each batch goes the position behind it in the journal, so that the files themselves say
- * what is in them: at the next opening, exactly the entries behind that position are written again. Each once, because
- * a key that is removed once must have been put once.
+ * <p>RocksDB keeps new writes in its memtable, and each flush adds a prefix of them to the SST files. Each batch also
+ * stores its end position in the journal, so the files themselves record which entries they contain. The next opening
+ * replays exactly the entries after that position. No entry is applied twice, because {@code removeOnce} requires that
+ * the key was put only once.
  */
 final class JournalledWrites implements Writes, Journal.Home {
 
@@ -37,7 +37,10 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final RocksDB database;
     private final MemtableWrites unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
-    /** Without allowing a stall, a flush first waits for compactions, which never end on a full disk. */
+    /**
+     * The options of a blocking flush. If it may not stall writes, a flush first waits for compactions, which never end
+     * on a full disk.
+     */
     private final FlushOptions untilDone =
             new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
 
@@ -47,23 +50,23 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final long fileBytes;
 
     /**
-     * Written since the size of the journal's file was last checked. That check waits for a concurrent write to the
-     * file.
+     * The bytes written since the size of the journal's file was last checked. That check waits for a concurrent write
+     * to the file.
      */
     private long uncheckedBytes;
 
     /** The position of the last checkpoint; negative while the journal still has the entries of an earlier process. */
     private long checkpointed = -1;
 
-    /** What RocksDB's files held when the manifest's length was noted last. */
+    /** The journal position that RocksDB's files had reached when the manifest's length was last recorded. */
     private volatile long marked = -1;
 
-    /** Bulk writes so far, and how many of them the noted length of the manifest covers. */
+    /** The number of bulk writes so far, and how many of them the recorded length of the manifest covers. */
     private volatile long ingested;
 
     private final AtomicLong notedIngested = new AtomicLong();
 
-    /** Brings in what the journal holds of earlier processes. */
+    /** Opens the journal, and replays the entries that earlier processes have left in it. */
     JournalledWrites(DiskFolder folder, RocksDB database, Settings settings, FileLengths lengths, StoreSize size)
             throws IOException {
         this.directory = folder.directory();
@@ -87,7 +90,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
-    /** For one thread at a time, or else the journal and RocksDB would disagree about the order. */
+    /** Writes the batch. Writes are serialized, or else the journal and RocksDB would disagree about their order. */
     @Override
     public synchronized void write(byte[] batch) throws IOException {
         settleRecovered();
@@ -107,7 +110,8 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     /**
-     * Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file.
+     * Applies back-pressure: a writer that stays ahead of all fsyncs waits for one, so that the journal can start its
+     * next file.
      */
     private void syncIfOversized() throws IOException {
         if (uncheckedBytes >= fileBytes) {
@@ -119,7 +123,8 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     /**
-     * The checkpoint keeps the files a prefix of the writes, and leaves no older entry that a replay would put on top.
+     * Ingests the files after a checkpoint, which keeps the SST files a prefix of the writes, and leaves no older entry
+     * that a replay would apply over them.
      */
     @Override
     public synchronized void ingest(List<String> files) throws IOException {
@@ -152,7 +157,8 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     /**
-     * After a failed fsync only the memtable is known to have every batch, so a new SST file takes the journal's place.
+     * Fsyncs the journal. After a failed fsync only the memtable is known to have every batch, so a new SST file
+     * replaces the journal.
      */
     @Override
     public void sync() throws IOException {
@@ -167,8 +173,8 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     /**
-     * RocksDB has fsynced its manifest. But without its length, one that is cut off would pass for the state before the
-     * bulk write.
+     * Records the manifest's length after a bulk write. RocksDB has fsynced the manifest, but without its length a
+     * truncated one would pass for the state before the bulk write.
      */
     private void noteIngested() throws IOException {
         long wanted = ingested;
@@ -244,7 +250,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         lengths.beginAt(journal.next());
     }
 
-    /** Leaves the journal for the next process. */
+    /** Closes the journal, and leaves its files for the next process. */
     @Override
     public void close() throws IOException {
         try (onlyFiles;

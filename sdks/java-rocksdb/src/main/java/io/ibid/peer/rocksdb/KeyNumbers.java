@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Keys as numbers in the same order, for bisecting the key space.
+ * Maps keys to numbers in the same order, for bisecting the key space.
  *
  * @param width how many leading bytes of a key count
  */
@@ -14,12 +14,12 @@ record KeyNumbers(int width) {
         return new BigInteger(1, Arrays.copyOf(key, width));
     }
 
-    /** The greatest number. */
+    /** Returns the greatest number. */
     BigInteger last() {
         return BigInteger.ONE.shiftLeft(Byte.SIZE * width).subtract(BigInteger.ONE);
     }
 
-    /** The smallest key of that number. */
+    /** Returns the smallest key of that number. */
     byte[] key(BigInteger number) {
         // The added bit keeps leading zeros, in a byte of its own.
         byte[] bytes = number.setBit(Byte.SIZE * width).toByteArray();

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Tells whether the files that RocksDB relies on are still in their directory. For one thread at a time. */
+/** Checks that the files that RocksDB relies on are still in their directory. Not thread-safe. */
 final class LiveFiles {
     private final Path directory;
     private final RocksDB database;
@@ -21,7 +21,7 @@ final class LiveFiles {
         this.database = database;
     }
 
-    /** @throws FilesLostException if one is gone, or is not what it was at the last call */
+    /** @throws FilesLostException if one is gone, or was replaced or truncated since the last call */
     void verify() throws IOException {
         Map<String, FileStamp> stamps = new HashMap<>();
         for (String name : names()) {

@@ -14,19 +14,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the log files of a store before RocksDB does, because RocksDB cannot tell a damaged log from an unfinished one
- * everywhere.
+ * Checks the log files of a store before RocksDB reads them, because RocksDB cannot always distinguish a damaged log
+ * from an unfinished one.
  *
  * <p>A log is a sequence of blocks of 32 KiB, each a sequence of records: checksum (4 bytes), length (2), type (1),
- * content. The checksum covers type and content but not the length. When a flipped bit makes the last block's record
- * seem longer than the file, RocksDB takes it for an append that a crash interrupted and drops it with everything
- * behind it, acknowledged or not; likewise when a flipped type makes a record seem to belong to an older file. (One
- * flip in 400 did that in a trial.) Here such a record is found out: with one bit of the length turned back its
- * checksum fits, or whole records follow it.
+ * content. The checksum covers the type and the content, but not the length. When a flipped bit makes a record in the
+ * last block seem longer than the file, RocksDB mistakes it for an append that a crash interrupted, and drops it and
+ * all later records, even acknowledged ones. The same happens when a flipped type makes a record seem to belong to an
+ * older file. (In a trial, one flip in 400 did that.) This class detects such a record: either its checksum matches
+ * once one bit of the length is flipped back, or intact records follow it.
  *
- * <p>The opposite mistake is RocksDB's too: a power cut may leave the end of an append as zeros, because a file's
- * length can reach the disk before its content. RocksDB refuses such a log as damaged. What was lost there was never
- * acknowledged, so the log is cut off before the unfinished record.
+ * <p>RocksDB also makes the opposite mistake. A power cut may leave the end of an append as zeros, because a file's
+ * length can reach the disk before its content, and RocksDB rejects such a log as damaged. The lost data was never
+ * acknowledged, so this class truncates the log before the unfinished record.
  *
  * <p>Format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
  */
@@ -35,10 +35,10 @@ final class LogCheck {
     private static final int BLOCK_BYTES = 32 << 10;
     private static final int HEADER_BYTES = 7;
 
-    /** What a disk writes whole. */
+    /** The unit that a disk writes atomically. */
     private static final int SECTOR_BYTES = 512;
 
-    /** Full, first, middle and last part: all that is written without recycled or compressed logs. */
+    /** The types are full, first, middle and last part. No others occur without recycled or compressed logs. */
     private static final int TYPE_MAX = 4;
 
     private static final Pattern LOG = Pattern.compile("[0-9]+\\.log");
@@ -126,8 +126,8 @@ final class LogCheck {
     }
 
     /**
-     * Whether the record that reaches beyond the end of the file is the trace of an interrupted append, and not of a
-     * flipped bit.
+     * Returns whether the record that reaches beyond the end of the file is the trace of an interrupted append, and not
+     * of a flipped bit.
      */
     private boolean isUnfinished(int position) {
         if (isLengthFlipped(position)) {
@@ -170,8 +170,8 @@ final class LogCheck {
     }
 
     /**
-     * Whether the file is zeros from {@code position} to its end, or from a sector inside the record there that no
-     * flipped bit explains.
+     * Returns whether the file is zeros from {@code position} to its end, or from a sector inside the record there that
+     * no flipped bit explains.
      */
     private boolean endsInZeros(int position, int length) throws IOException {
         long start = blockStart + position;
@@ -187,7 +187,7 @@ final class LogCheck {
                         block.getInt(position), block.array(), position + HEADER_BYTES - 1, fitting + 1);
     }
 
-    /** The first position from {@code start} on that only zeros follow. */
+    /** Returns the first position at or after {@code start} that is followed only by zeros. */
     private long zerosFrom(long start) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(BLOCK_BYTES);
         long zerosFrom = start;

@@ -2,7 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import java.util.zip.CRC32C;
 
-/** The checksum of a log record, CRC-32C in the disguise that RocksDB gives it. Confined to one thread. */
+/** The checksum of a log record, a CRC-32C with RocksDB's masking. Confined to one thread. */
 final class LogChecksum {
 
     private static final int POLYNOMIAL_REVERSED = 0x82f63b78;
@@ -10,14 +10,14 @@ final class LogChecksum {
 
     private final CRC32C crc = new CRC32C();
 
-    /** Whether {@code stored} is the checksum of the bytes. */
+    /** Returns whether {@code stored} is the checksum of the bytes. */
     boolean fits(int stored, byte[] bytes, int offset, int length) {
         return stored == masked(of(bytes, offset, length));
     }
 
     /**
-     * Whether one flipped bit, in the bytes or in {@code stored}, explains why the two do not fit. A disk decays like
-     * that; an append that a power cut interrupted does not look like that.
+     * Returns whether one flipped bit, in the bytes or in {@code stored}, explains why the two do not match. Decay of a
+     * disk causes that, but an append that a power cut interrupted does not.
      *
      * <p>CRC is linear: a flipped bit changes the checksum by an amount that depends only on its distance from the end.
      * So one scan from the last byte to the first tries all bits.
@@ -49,7 +49,7 @@ final class LogChecksum {
         return (int) crc.getValue();
     }
 
-    /** What a change of the register becomes while one more byte passes. */
+    /** Returns how a difference in the CRC register changes when one more byte is processed. */
     private static int afterByte(int change) {
         int shifted = change;
         for (int bit = 0; bit < Byte.SIZE; bit++) {

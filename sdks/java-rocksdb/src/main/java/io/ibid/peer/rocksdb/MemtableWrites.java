@@ -15,13 +15,13 @@ import org.rocksdb.WriteOptions;
 final class MemtableWrites implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** After so long without a running flush or compaction, none has the space to start. */
+    /** If no flush or compaction has run for this long, none has the space to start. */
     private static final long IDLE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final WriteOptions atOnce = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final WriteOptions throttled = new WriteOptions().setDisableWAL(true);
 
-    /** Has no effect if it throws. */
+    /** Writes the batch. Has no effect if it throws. */
     void write(RocksDB database, WriteBatch batch) throws RocksDBException {
         if (tryAtOnce(database, batch)) {
             return;
@@ -57,7 +57,10 @@ final class MemtableWrites implements AutoCloseable {
         }
     }
 
-    /** A compaction without space fails once a second, and counts as running during its backoff. */
+    /**
+     * Returns the number of failed flushes and compactions. A compaction without space fails once a second, and counts
+     * as running during its backoff.
+     */
     private static long backgroundFailures(RocksDB database) throws RocksDBException {
         return database.getLongProperty("rocksdb.background-errors");
     }

@@ -30,7 +30,7 @@ final class MergeDeferral {
 
     /**
      * Whether the store was opened on a full disk, which has not recovered. After one compaction has failed for lack of
-     * space, RocksDB would refuse even that which frees it.
+     * space, RocksDB would reject even the writes that free space.
      */
     private volatile boolean lacksSpace;
 

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
  *
  * <p>RocksDB's own loader inflates 17 MB into a new temporary file at every start, which costs more than opening a
  * database. Here the file stays in the user's cache directory. Concurrent starts are safe: each writes a file of its
- * own and renames it into place, and a file with another CRC than the jar's entry is replaced. The directory is the
- * user's alone, or else another user could plant code. Whenever the cached file cannot be had or loaded (no home, a
- * noexec mount, a second class loader), RocksDB's own loader is used.
+ * own and renames it into place, and a file with another CRC than the jar's entry is replaced. The directory must be
+ * private to the user, or else another user could plant code. Whenever the cached file cannot be written or loaded (no
+ * home, a noexec mount, a second class loader), RocksDB's own loader is used.
  */
 final class NativeLibrary {
 
@@ -42,10 +42,10 @@ final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    /** Idempotent; safe from several threads. */
+    /** Loads the library. Idempotent and thread-safe. */
     static synchronized void load() {
         if (!isLoaded) {
-            // RocksDB waits for a child process to tell the C library, and would swallow an interrupt.
+            // RocksDB waits for a child process to identify the C library, and would swallow an interrupt.
             boolean wasInterrupted = Thread.interrupted();
             try {
                 loadFirst();
@@ -83,7 +83,9 @@ final class NativeLibrary {
         }
     }
 
-    /** The directory that holds the library, under the name that {@link RocksDB#loadLibrary(List)} looks for. */
+    /**
+     * Returns the directory that holds the library, under the name that {@link RocksDB#loadLibrary(List)} looks for.
+     */
     static Path unpack(Path cache) throws IOException {
         String resource = resourceName();
         // RocksDB asks for this name, with the "jni" twice, when it is given a directory.
@@ -104,7 +106,7 @@ final class NativeLibrary {
             Files.move(unpacked, library, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException cause) {
             Files.deleteIfExists(unpacked);
-            // Windows refuses to replace a library that another process has loaded; then that one is whole.
+            // Windows refuses to replace a library that another process has loaded; that library is then intact.
             if (!isIntact(library, expected)) {
                 throw cause;
             }
@@ -116,7 +118,7 @@ final class NativeLibrary {
         return Files.isRegularFile(library) && checksum(new FileInputStream(library.toFile())) == expected;
     }
 
-    /** The library for this system and C library, or for the usual C library where there is only that one. */
+    /** Returns the library for this system and C library, or for the usual C library where there is only that one. */
     private static String resourceName() {
         String name = Environment.getJniLibraryFileName("rocksdb");
         String fallback = Environment.getFallbackJniLibraryFileName("rocksdb");
@@ -131,7 +133,7 @@ final class NativeLibrary {
         return url;
     }
 
-    /** The CRC-32 of a resource. A jar has it in its directory, which spares inflating the entry. */
+    /** Returns the CRC-32 of a resource. A jar has it in its directory, which spares inflating the entry. */
     private static long checksum(String resource) throws IOException {
         URLConnection connection = url(resource).openConnection();
         long listed =
@@ -139,7 +141,7 @@ final class NativeLibrary {
         return listed >= 0 ? listed : checksum(connection.getInputStream());
     }
 
-    /** Closes the stream. */
+    /** Returns the CRC-32 of the stream, and closes it. */
     private static long checksum(InputStream content) throws IOException {
         try (content) {
             CRC32 crc = new CRC32();
@@ -151,7 +153,7 @@ final class NativeLibrary {
         }
     }
 
-    /** Creates the directory, or checks that nobody else may write into it. */
+    /** Creates the directory, or checks that no other user may write into it. */
     private static void createPrivate(Path directory) throws IOException {
         Files.createDirectories(directory);
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {

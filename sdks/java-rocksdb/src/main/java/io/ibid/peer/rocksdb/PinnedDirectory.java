@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The path by which RocksDB reaches its directory. RocksDB creates and deletes files by their path, on its own threads
- * and while it closes, so after a rename it would write into whatever has taken the name. On Linux it therefore gets
- * the path of an open descriptor, which follows the directory.
+ * and while it closes, so after a rename it would write into any directory that has taken the name. On Linux it
+ * therefore gets the path of an open descriptor, which follows the directory.
  */
 final class PinnedDirectory implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     private static final Pattern PINNED = Pattern.compile(DESCRIPTORS + "/[0-9]+");
 
-    /** RocksDB tells by their paths which stores this process has open, and pinned paths always differ. */
+    /** The stores that this process has open. RocksDB detects them by their paths, but pinned paths always differ. */
     private static final Set<Object> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Object identity;
@@ -59,8 +59,8 @@ final class PinnedDirectory implements AutoCloseable {
     }
 
     /**
-     * Java does not tell a descriptor's number, so it is searched for. If another thread has the directory open too, it
-     * stays unknown.
+     * Opens the directory and searches for the descriptor's number, which Java does not expose. If another thread has
+     * the directory open too, the number stays unknown.
      */
     private static PinnedDirectory pin(Object identity, Path directory) throws IOException {
         AsynchronousFileChannel descriptor = AsynchronousFileChannel.open(directory, StandardOpenOption.READ);
@@ -85,7 +85,7 @@ final class PinnedDirectory implements AutoCloseable {
         }
     }
 
-    /** A message of RocksDB with the path that the user knows. */
+    /** Returns a message of RocksDB with the pinned path replaced by the one that the user knows. */
     static String unpinned(String message, Path directory) {
         return PINNED.matcher(message).replaceAll(Matcher.quoteReplacement(directory.toString()));
     }

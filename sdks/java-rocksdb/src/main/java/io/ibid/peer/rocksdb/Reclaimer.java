@@ -22,16 +22,16 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
 /**
- * Gets rid of removed and overwritten data sooner than RocksDB, which flushes and compacts only as further writes push
- * it.
+ * Reclaims the space of removed and overwritten data sooner than RocksDB, which flushes and compacts only when further
+ * writes require it.
  *
  * <p>A write sets a timer. When it runs out and the store is not busy, a background thread drops a large journal and
- * compacts the spans that {@link DeadData} finds. A store that nobody writes has no timer and no thread. Thread-safe.
+ * compacts the spans that {@link DeadData} finds. A store that is not written has no timer and no thread. Thread-safe.
  */
 final class Reclaimer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Reclaimer.class);
 
-    /** What RocksDB reports as the oldest snapshot when none is open. */
+    /** The value that RocksDB reports as the oldest snapshot when none is open. */
     private static final long NO_SNAPSHOT = 0;
 
     private final Path directory;
@@ -49,12 +49,12 @@ final class Reclaimer implements AutoCloseable {
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
     private final AtomicLong writtenBytes = new AtomicLong();
 
-    /** {@link #writtenBytes} when the removals in the memtable were counted last. */
+    /** The value of {@link #writtenBytes} when the removals in the memtable were counted last. */
     private volatile long countedAt;
 
     /**
-     * The oldest snapshot during the last compaction. What it sees was kept, so another compaction is futile until it
-     * is closed.
+     * The oldest snapshot during the last compaction. The values that it sees were kept, so another compaction is
+     * futile until it is closed.
      */
     private volatile long pinningSnapshot = NO_SNAPSHOT;
 
@@ -70,7 +70,7 @@ final class Reclaimer implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** An earlier process may have ended before it reclaimed its dead data. */
+    /** Sets the timer at opening, because an earlier process may have ended before it reclaimed its dead data. */
     void opened() {
         if (isWorthReclaiming(storeBytes())) {
             setTimer();
@@ -89,12 +89,15 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** A timer from before the write could expire while that is stalled, and miss what it removes. */
+    /**
+     * Sets the timer after a write. A timer from before the write could expire while the write is stalled, and miss its
+     * removals.
+     */
     void afterWrite() {
         setTimer();
     }
 
-    /** Lends the thread, which leaves RocksDB before that is closed. A task that comes later is dropped. */
+    /** Runs a task on the reclaimer's thread, which ends before RocksDB is closed. A later task is dropped. */
     void execute(Runnable task) {
         thread.execute(task);
     }
@@ -165,13 +168,14 @@ final class Reclaimer implements AutoCloseable {
         }
         List<DeadData.Span> spans = DeadData.find(database, storeBytes);
         long deadBytes = spans.stream().mapToLong(DeadData.Span::deadBytes).sum();
-        // A flushed file spans all tables, so its compaction rewrites the whole next level. Few dead bytes do not pay.
+        // A flushed file spans all tables, so its compaction rewrites the whole next level. That is not worthwhile for
+        // few dead bytes.
         if (!isWorthReclaiming(deadBytes) || deadBytes < Math.min(storeBytes / 4, 4 * tableFileBytes)) {
             return false;
         }
         checkpoint.run();
         for (DeadData.Span span : spans) {
-            // A compaction that fills the disk would make RocksDB refuse all writes.
+            // A compaction that fills the disk would make RocksDB reject all writes.
             long liveBytes = span.bytes() - span.deadBytes();
             long neededBytes = liveBytes + Math.min(2 * tableFileBytes, span.bytes() / 8);
             if (directory.toFile().getUsableSpace() < neededBytes) {
@@ -186,7 +190,7 @@ final class Reclaimer implements AutoCloseable {
         return true;
     }
 
-    /** On a nearly full disk even a little is. */
+    /** Returns whether so many bytes are worth reclaiming. On a nearly full disk, even a few are. */
     private boolean isWorthReclaiming(long bytes) {
         return DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(bytes) || bytes > FreeSpace.of(directory) / 2;
     }
@@ -209,8 +213,8 @@ final class Reclaimer implements AutoCloseable {
     }
 
     /**
-     * Reclaims for a bounded time before a store that was written is closed: a command or a short-lived app never sees
-     * the timer.
+     * Reclaims for a bounded time before a store that was written is closed: a command or a short-lived app ends before
+     * the timer expires.
      */
     void finish() {
         if (writtenBytes.get() > 0 && isWorthReclaiming(storeBytes())) {

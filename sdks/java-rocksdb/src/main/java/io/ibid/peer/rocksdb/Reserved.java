@@ -3,10 +3,13 @@ package io.ibid.peer.rocksdb;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The end of the key space, which the storage keeps to itself: from 16 bytes FF on. Users neither see nor write it. */
+/**
+ * The end of the key space, from 16 bytes of FF on, which is reserved for the storage itself. Its users can neither
+ * read nor write it.
+ */
 final class Reserved {
 
-    /** Up to which position of the journal everything is in the store. */
+    /** The key of the journal position up to which all entries are in the store. */
     static final byte[] POSITION = new byte[16];
 
     static {
@@ -26,7 +29,7 @@ final class Reserved {
         }
     }
 
-    /** The upper bound of a range, in front of what is reserved. */
+    /** Returns the upper bound of a range, limited to the keys before the reserved ones. */
     static byte[] bound(byte @Nullable [] to) {
         return to == null || holds(to) ? POSITION : to.clone();
     }

@@ -39,7 +39,7 @@ final class RocksBulkWrite implements BulkWrite {
         this.options = options;
     }
 
-    /** Deletes the files of a bulk write. One that RocksDB has ingested has another name too. */
+    /** Deletes the files of a bulk write. A file that RocksDB has ingested survives under its other link. */
     static void deleteFiles(Path directory) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX)) {
             for (Path file : files) {
@@ -48,7 +48,7 @@ final class RocksBulkWrite implements BulkWrite {
         }
     }
 
-    /** An SST file that is written from outside cannot hold a SingleDelete. */
+    /** Rejects {@code removeOnce}, because an externally written SST file cannot hold a SingleDelete. */
     @Override
     public boolean accepts(Batch.Operation operation) {
         return !(operation instanceof Batch.RemoveOnce);
@@ -73,7 +73,10 @@ final class RocksBulkWrite implements BulkWrite {
         }
     }
 
-    /** For this file, and for the merge of all: RocksDB stops writes while many files cannot be merged. */
+    /**
+     * Checks that the disk has space for this file and for the merge of all files. RocksDB stops writes while many
+     * files cannot be merged.
+     */
     private void requireSpace(long fileBytes) {
         long freeBytes = FreeSpace.of(directory);
         long neededBytes = 2 * fileBytes + bytes + DiskThreshold.DISK_FULL_BYTES.value();

@@ -11,25 +11,25 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * One scan a key range. For one thread; the methods are synchronized all the same, because the snapshot may be closed
- * by another thread and a native iterator must not be freed under a running call. Uncontended, that costs a tenth of
- * the native call.
+ * A scan of a key range, for one thread. The methods are synchronized nevertheless, because another thread may close
+ * the snapshot, and a native iterator must not be freed during a call. Uncontended, that costs a tenth of the native
+ * call.
  */
 final class RocksCursor implements Cursor {
 
-    /** Where the native iterator stands. */
+    /** The position of the native iterator. */
     private enum Position {
-        /** Nowhere yet; {@link #next} begins at the near end of the range. */
+        /** Not positioned yet; {@link #next} begins at the first entry in scan order. */
         START,
-        /** On an entry that {@link #next} has still to report. */
+        /** On an entry that {@link #next} has not returned yet. */
         AHEAD,
-        /** On the entry that {@link #next} reported. */
+        /** On the entry that {@link #next} returned. */
         ON,
         /** Beyond the last entry, where a native step would be undefined. */
         END
     }
 
-    /** Most keys are no longer. */
+    /** A length that most keys do not exceed. */
     private static final int SHORT_KEY = 128;
 
     private final RocksSnapshot snapshot;
@@ -88,7 +88,7 @@ final class RocksCursor implements Cursor {
             return true;
         }
         position = Position.END;
-        // Not valid means the end or an error, and a damaged block must not look like the end.
+        // An invalid iterator means the end or an error, and a damaged block must not look like the end.
         try {
             iterator.status();
         } catch (RocksDBException cause) {
@@ -115,7 +115,7 @@ final class RocksCursor implements Cursor {
         }
     }
 
-    /** RocksDB leaves it undefined what an upper bound below the lower one means. */
+    /** Returns whether the range is empty. RocksDB's behaviour is undefined for an upper bound below the lower one. */
     private boolean isEmptyRange() {
         return Arrays.compareUnsigned(from, to) >= 0;
     }
@@ -145,7 +145,9 @@ final class RocksCursor implements Cursor {
         return keyOfEntry();
     }
 
-    /** An array that Java makes costs less than one that native code asks for. */
+    /**
+     * Returns the current key. It is read into a Java buffer, because an array that native code allocates costs more.
+     */
     private byte[] keyOfEntry() {
         int length = iterator.key(shortKey);
         return length <= shortKey.length ? Arrays.copyOf(shortKey, length) : iterator.key();

@@ -12,9 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What ibid-peer adds to ibid-lite. {@code StoreKind} loads this class by its name, which works in a merged jar without
- * service files. It is also declared as a service, so that the module system resolves it and tools that shrink jars
- * keep it.
+ * The RocksDB storage engine, which ibid-peer adds to ibid-lite. {@code StoreKind} loads this class by its name, which
+ * works in a merged jar without service files. It is also declared as a service, so that the module system resolves it
+ * and tools that shrink jars keep it.
  */
 public final class RocksEngine implements StoreEngine {
     @Override

@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
-/** One view of the store. Thread-safe. Closes the cursors that its user forgot. */
+/** A snapshot of the RocksDB store. Closing it also closes the cursors that were left open. Thread-safe. */
 final class RocksSnapshot implements Snapshot {
 
     private final RocksStorage storage;
@@ -44,8 +44,8 @@ final class RocksSnapshot implements Snapshot {
     }
 
     /**
-     * Not RocksDB's {@code multiGetAsList}, which answers null for a key in a damaged block. Most keys that are asked
-     * for here are absent, and the Bloom filters tell that sooner than a lookup.
+     * Reads the keys one by one, because RocksDB's {@code multiGetAsList} returns null for a key in a damaged block.
+     * Most of these keys are absent, which the Bloom filters detect faster than a lookup.
      */
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
@@ -75,7 +75,10 @@ final class RocksSnapshot implements Snapshot {
         }
     }
 
-    /** Bytes in files, compressed, and in memory; of the newest state, because RocksDB knows no others here. */
+    /**
+     * Returns the approximate bytes in SST files and memtables. The figure is for the newest state, because RocksDB has
+     * none for a snapshot.
+     */
     @Override
     public long weight(byte[] from, byte[] to) {
         gate.enter();

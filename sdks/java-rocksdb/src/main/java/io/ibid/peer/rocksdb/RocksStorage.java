@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 /**
  * A durable storage: one RocksDB with one column family in a directory of its own, and a journal beside it.
  *
- * <p>{@link #write} waits for no disk, {@link #sync} for everything written before it, so that one disk sync can carry
- * many batches. After a failure, each write first checks whether the cause is gone; reads continue. RocksDB itself
- * recovers from a flush or compaction that found the disk full, but from no other error. Thread-safe.
+ * <p>{@link #write} does not wait for the disk, and {@link #sync} waits for all earlier writes, so that one fsync can
+ * cover many batches. After a failure, each write first checks whether the cause is gone; reads continue. RocksDB
+ * itself recovers from a flush or compaction that found the disk full, but from no other error. Thread-safe.
  */
 public final class RocksStorage implements Storage {
 
@@ -74,7 +74,8 @@ public final class RocksStorage implements Storage {
     private volatile @Nullable Throwable defect;
 
     /**
-     * Opens the storage in {@code directory}, creating both if needed. What a crash left in the journal is replayed.
+     * Opens the storage in {@code directory}, creating both if needed. Entries that a crash left in the journal are
+     * replayed.
      *
      * @throws IbidException {@code store/corrupt} when a file is damaged, {@code store/persistence-directory-locked}
      *     when it is open elsewhere, {@code store/backend} when the directory cannot be used
@@ -83,9 +84,7 @@ public final class RocksStorage implements Storage {
         this(directory, profile, Lifetime.DURABLE);
     }
 
-    /**
-     * A new storage without a journal, for data that nobody reads after this process. The caller deletes the directory.
-     */
+    /** Creates a storage without a journal, for data that no later process reads. The caller deletes the directory. */
     public static RocksStorage scratch(Path directory) {
         return new RocksStorage(directory, Profile.SMALL, Lifetime.SCRATCH);
     }
@@ -145,7 +144,10 @@ public final class RocksStorage implements Storage {
         eraser.opened();
     }
 
-    /** RocksDB writes a manifest, its options and its log at each opening. It never reads the old options and logs. */
+    /**
+     * Frees disk space for the opening, at which RocksDB writes a manifest, its options and its log. It never reads the
+     * old options and logs.
+     */
     private void makeRoomToOpen() {
         if (FreeSpace.of(directory) < settings.memtableBytes) {
             settings.options.setAllowFAllocate(false); // the manifest would take megabytes ahead
@@ -211,8 +213,9 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Each bulk write adds a file that must be merged with the rest. That pays for a change that would fill a memtable
-     * anyway, and for a smaller one if there is little to merge with, or if the merge is deferred.
+     * Starts a bulk write if it is worthwhile. Each one adds a file that must be merged with the rest, which pays off
+     * for a change that would fill a memtable anyway, and for a smaller one if there is little to merge with, or if the
+     * merge is deferred.
      */
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
@@ -298,7 +301,10 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    /** For the reclaimer and the eraser, which stay outside the gate: closing stops them by itself. */
+    /**
+     * Makes a checkpoint for the reclaimer and the eraser. They do not enter the gate, because closing stops them
+     * separately.
+     */
     private void checkpoint() {
         checkWritable();
         run(() -> {
@@ -337,7 +343,7 @@ public final class RocksStorage implements Storage {
             haltIfDisplaced();
             throw Failures.of(directory, "write to", cause);
         } catch (IbidException cause) {
-            // After the loss of a file, the checkpoint at closing still saves what the memtable holds.
+            // After the loss of a file, the checkpoint at closing still saves the memtable's content.
             hasFailed |= !(cause.getCause() instanceof FilesLostException);
             haltIfDisplaced();
             throw cause;
@@ -399,7 +405,7 @@ public final class RocksStorage implements Storage {
      *
      * @throws IllegalStateException while snapshots are open; the storage then stays open
      * @throws IbidException {@code store/backend} when the last flush failed; the storage is closed all the same, and
-     *     what was synced is in the journal
+     *     all fsynced writes are in the journal
      */
     @Override
     public void close() {
@@ -431,7 +437,10 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    /** The estimate of a flush is generous, so it is tried even if it may not fit. The journal then stays. */
+    /**
+     * Flushes the memtable before closing. The estimate of a flush's size is generous, so the flush is tried even if it
+     * may not fit. If it fails, the journal stays.
+     */
     private void finish() throws IOException {
         boolean hasRoom = Flushes.haveRoom(directory, database);
         if (!hasRoom) {

@@ -23,7 +23,7 @@ record ScratchWrites(Path directory, RocksDB database, Settings settings) implem
         throw new AssertionError("a scratch storage has no bulk writes");
     }
 
-    /** RocksDB rejects writes for as long as it must. */
+    /** Does nothing, because RocksDB itself rejects writes while the cause lasts. */
     @Override
     public void resume() {}
 

@@ -30,15 +30,15 @@ import org.rocksdb.WALRecoveryMode;
  */
 final class Settings implements AutoCloseable {
 
-    /** One false positive in a thousand: an INSERT asks several files for an id that does not exist. */
+    /** One false positive in a thousand: an INSERT looks in several files for an id that does not exist. */
     private static final double BLOOM_BITS_PER_KEY = 16;
 
-    /** Of a memtable's bytes, for the same question asked of what is not in a file yet. */
+    /** The share of a memtable's bytes for its own Bloom filter, which serves the same lookups. */
     private static final double MEMORY_BLOOM_SHARE = 0.03;
 
     /**
-     * More than a SST file of the small profile, so that each is written at once. Linux then keeps it in pages of 2 MB,
-     * and whoever reads the mapped file looks for few of them.
+     * The write buffer is larger than an SST file of the small profile, so that each file is written at once. Linux
+     * then caches it in pages of 2 MB, and a reader of the mapped file has few page faults.
      */
     private static final long FILE_BUFFER_BYTES = 8 << 20;
 
@@ -53,10 +53,10 @@ final class Settings implements AutoCloseable {
     /** Half a memtable, so that a journal file is free again soon after it is full. */
     final long journalFileBytes;
 
-    /** What a memtable takes for its filter, even when it is empty. */
+    /** The size of a memtable's filter, which it has even when it is empty. */
     final long memtableFilterBytes;
 
-    /** Durability is the business of the journal. */
+    /** Writes without RocksDB's log, because the journal provides durability. */
     final MemtableWrites unlogged = new MemtableWrites();
 
     private @Nullable Logger noLog;
@@ -69,28 +69,28 @@ final class Settings implements AutoCloseable {
         options = withTextOptions()
                 .setCreateIfMissing(true)
                 // For folders of versions that used RocksDB's log. The default mode opens after a flipped bit in it and
-                // drops every acknowledged batch behind it.
+                // drops every acknowledged batch after it.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setParanoidChecks(true)
-                // What is worth keeping is flushed before; the rest is in the journal, or nobody misses it.
+                // Durable data is flushed before closing or is in the journal, and scratch data is not needed.
                 .setAvoidFlushDuringShutdown(true)
-                // RocksDB resumes by itself after a full disk, but must not repeat what failed otherwise.
+                // RocksDB resumes by itself after a full disk, but must not retry after other failures.
                 .setMaxBgErrorResumeCount(0)
                 .setWriteBufferSize(memtableBytes)
-                // Most looks before an INSERT end here.
+                // The memtable's filter answers most lookups that precede an INSERT.
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMORY_BLOOM_SHARE)
                 .setMaxWriteBufferNumber(3)
                 .setTargetFileSizeBase(tableFileBytes)
-                // Up to this size there is one level, and a reader has to look into that and what was written last.
+                // Up to this size there is one level, so a reader searches only that level and the most recent writes.
                 .setMaxBytesForLevelBase(16 * tableFileBytes)
-                // An index is built in the order of documents, so each file that waits for more of its kind is one more
-                // to merge.
+                // An index is built in document order, so its files overlap, and each one that waits in level 0 is one
+                // more to merge.
                 .setLevel0FileNumCompactionTrigger(2)
                 .setMaxBackgroundJobs(profile.backgroundJobs)
-                // At opening. RocksDB's sixteen take longer to start than the files take to open.
+                // RocksDB's default of sixteen threads takes longer to start than the files take to open.
                 .setMaxFileOpeningThreads(2)
-                // Blocks are read where they lie in mapped files, so there is nothing to unpack and nothing to cache.
+                // Blocks are read in place from mapped files, so there is nothing to decompress and nothing to cache.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setAllowMmapReads(true)
                 .setWritableFileMaxBufferSize(FILE_BUFFER_BYTES)
@@ -98,9 +98,9 @@ final class Settings implements AutoCloseable {
                         .setNoBlockCache(true)
                         .setBlockSize(profile.blockBytes)
                         .setFilterPolicy(bloomFilter))
-                // Deleting files is work for a background thread, not for whoever happens to close a snapshot.
+                // Deleting files is work for a background thread, not for the thread that happens to close a snapshot.
                 .setAvoidUnnecessaryBlockingIO(true)
-                // Nothing wakes an idle device.
+                // No periodic statistics, which would wake an idle device.
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -108,7 +108,7 @@ final class Settings implements AutoCloseable {
                 .setKeepLogFileNum(2);
     }
 
-    /** The options that RocksDB's Java classes take only as text. */
+    /** Returns options with the settings that RocksDB's Java classes accept only as strings. */
     private static Options withTextOptions() {
         Properties text = new Properties();
         // The memtable remembers for each table where it inserted last, so most keys of a commit need no search.
@@ -122,7 +122,7 @@ final class Settings implements AutoCloseable {
         }
     }
 
-    /** For a full disk: RocksDB's log would take the space that its manifest needs. */
+    /** Turns off RocksDB's info log, which on a full disk would take the space that its manifest needs. */
     void dropInfoLog() {
         noLog = new Logger(InfoLogLevel.HEADER_LEVEL) {
             @Override

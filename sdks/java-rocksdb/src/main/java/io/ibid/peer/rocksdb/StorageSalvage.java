@@ -28,12 +28,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes its files only to undo
- * their damage. One use.
+ * Copies the readable data of a damaged {@link RocksStorage} into another storage. It changes the damaged files only to
+ * correct them. Used once.
  *
- * <p>Each SST file is read by itself, so that a damaged one hides nothing of the others. RocksDB, opened read-only,
- * says for each key found there what its current value is, or that it was removed. Where it cannot, because the
- * manifest or a newer block is damaged, the newest readable version is taken. The whole entries of the journal follow.
+ * <p>Each SST file is read by itself, so that a damaged one hides nothing in the others. For each key found there,
+ * RocksDB, opened read-only, returns the current value or reports that the key was removed. Where it cannot, because
+ * the manifest or a newer block is damaged, the newest readable version is used. Then the intact entries of the journal
+ * are replayed.
  */
 final class StorageSalvage {
     private final Path directory;
@@ -41,10 +42,10 @@ final class StorageSalvage {
     private final DamageReport report;
     private final FileLengths lengths;
 
-    /** Up to where the SST files hold the journal's entries. */
+    /** The journal position up to which the SST files hold the entries. */
     private long position;
 
-    /** @param target empty */
+    /** @param target an empty storage */
     StorageSalvage(Path directory, Storage target, DamageReport report) {
         this.directory = directory;
         this.target = target;
@@ -82,8 +83,8 @@ final class StorageSalvage {
     }
 
     /**
-     * If the newest position is lost with its block, the journal is replayed from too early, and must not undo what the
-     * tables hold.
+     * Replays a journal entry. If the newest position is lost with its block, the replay starts too early, and must not
+     * overwrite newer values from the tables.
      */
     private void replay(Batch batch, boolean areTablesWhole) {
         Batch newer = new Batch();
@@ -103,7 +104,10 @@ final class StorageSalvage {
         return other != null && Rebuild.version(key, other) > Rebuild.version(key, value);
     }
 
-    /** RocksDB deletes a manifest once CURRENT names the next, so a single one is the right one. */
+    /**
+     * Repairs the file CURRENT. RocksDB deletes a manifest once CURRENT names the next, so if there is only one
+     * manifest, it is the right one.
+     */
     private void repairPointerToManifest() throws IOException {
         List<String> manifests = new DiskFolder(directory)
                 .names().stream()
@@ -140,7 +144,7 @@ final class StorageSalvage {
         }
     }
 
-    /** Null when the manifest cannot be trusted. */
+    /** Opens RocksDB for reading; returns null if the manifest cannot be trusted. */
     private @Nullable RocksDB openReadOnly(Options options) throws IOException {
         if (reportDamage(lengths::checkManifest) && reportDamage(() -> LogCheck.check(directory))) {
             try {
@@ -154,7 +158,7 @@ final class StorageSalvage {
         return null;
     }
 
-    /** In the order in which they were written. */
+    /** Returns the SST files in the order in which they were written. */
     private List<Path> tableFiles(@Nullable RocksDB database) throws IOException {
         try (Stream<Path> files = database == null
                 ? Files.list(directory)
@@ -203,8 +207,8 @@ final class StorageSalvage {
     }
 
     /**
-     * Throws if the failure may pass, as that of an I/O error. A file that the manifest names and the directory lacks
-     * is damage.
+     * Throws if the failure may be transient, such as an I/O error. A file that the manifest names and the directory
+     * lacks is damage.
      */
     private void requireDamage(RocksDBException failure) {
         IbidException explained = Failures.of(directory, "salvage", failure);
@@ -214,9 +218,9 @@ final class StorageSalvage {
     }
 
     /**
-     * Null when the key was removed.
+     * Returns the key's current value, or null if the key was removed.
      *
-     * @param other what an earlier file has had for the key
+     * @param other the key's value in an earlier file
      */
     private byte @Nullable [] currentValue(
             byte[] key, byte[] found, @Nullable RocksDB database, byte @Nullable [] other) {

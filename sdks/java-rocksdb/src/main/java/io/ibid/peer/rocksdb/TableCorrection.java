@@ -18,7 +18,7 @@ import org.rocksdb.SstFileReaderIterator;
 
 /**
  * Corrects one flipped bit in the footer, the index or another small block without which RocksDB reads nothing of an
- * SST file. It tries each bit on a copy, and lets RocksDB judge. Stateless.
+ * SST file. It tries each bit on a copy, and lets RocksDB verify the result. Stateless.
  */
 final class TableCorrection {
     private static final Pattern BLOCK = Pattern.compile("offset ([0-9]{1,18}) size ([0-9]{1,9})");

@@ -12,10 +12,11 @@ import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
 /**
- * Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. One use.
+ * Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. Used
+ * once.
  */
 final class TableSalvage {
-    /** How far beyond the length of the last key the search for the next readable block tells keys apart. */
+    /** How far beyond the length of the last key the search for the next readable block distinguishes keys. */
     private static final int SEARCH_BYTES = 64;
 
     private final SstFileReader reader;
@@ -27,9 +28,9 @@ final class TableSalvage {
     }
 
     /**
-     * Hands on each readable key with its value, in order.
+     * Passes each readable key and its value to the consumer, in order.
      *
-     * @param gap gets a key before or in each damaged block, and one behind it; empty at the ends of the file
+     * @param gap gets a key before or in each damaged block, and one after it; empty at the ends of the file
      * @throws RocksDBException when the file is missing or its index is unreadable
      */
     static void read(Path file, Options options, BiConsumer<byte[], byte[]> entry, BiConsumer<byte[], byte[]> gap)
@@ -68,7 +69,7 @@ final class TableSalvage {
         }
     }
 
-    /** An I/O error may pass, and must not cost a block. */
+    /** Throws for an I/O error, which may be transient and must not cost a block. */
     private static void throwUnlessDamage(SstFileReaderIterator entries) throws RocksDBException {
         try {
             entries.status();
@@ -80,9 +81,9 @@ final class TableSalvage {
     }
 
     /**
-     * The first key behind a damaged block; null when it is the last block. RocksDB does not tell where the block ends,
-     * but its error names the block's offset: so this bisects for the first key whose seek does not fail with that same
-     * error.
+     * Returns the first key after a damaged block; null when it is the last block. RocksDB does not report where the
+     * block ends, but its error names the block's offset: so this bisects for the first key whose seek does not fail
+     * with that same error.
      *
      * @param reached a key before the block or in it
      */
@@ -104,14 +105,17 @@ final class TableSalvage {
         return behind.equals(keys.last()) ? null : keys.key(behind);
     }
 
-    /** A new one for each seek: an iterator that has failed once can report that failure again at a sound block. */
+    /**
+     * Returns a new iterator for each seek, because an iterator that has failed once can report that failure again at
+     * an intact block.
+     */
     private SstFileReaderIterator iteratorAt(byte[] key) {
         SstFileReaderIterator entries = reader.newIterator(reading);
         entries.seek(key);
         return entries;
     }
 
-    /** Why the last move failed; null when it did not. */
+    /** Returns why the last move failed; null if it did not. */
     private static @Nullable String failureOf(SstFileReaderIterator entries) {
         try {
             entries.status();

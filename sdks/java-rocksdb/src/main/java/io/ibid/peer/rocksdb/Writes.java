@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe.
+ * Writes batches to RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe.
  */
 interface Writes extends Closeable {
 
     /**
-     * Has no effect if it throws.
+     * Writes a batch. Has no effect if it throws.
      *
-     * @param batch in RocksDB's form
+     * @param batch in RocksDB's format
      */
     void write(byte[] batch) throws IOException;
 
@@ -30,14 +30,14 @@ interface Writes extends Closeable {
 
     long syncs();
 
-    /** As {@link io.ibid.core.storage.Storage#doubts}. */
+    /** See {@link io.ibid.core.storage.Storage#doubts}. */
     default List<String> doubts() {
         return List.of();
     }
 
-    /** What the journal takes on disk. */
+    /** Returns the journal's size on disk. */
     long journalBytes();
 
-    /** Writes everything that must last to SST files, and leaves no journal. */
+    /** Writes all durable data to SST files, and leaves no journal. */
     void checkpoint() throws IOException;
 }

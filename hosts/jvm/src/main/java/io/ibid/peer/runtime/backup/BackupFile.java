@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 public final class BackupFile implements Closeable {
     private static final int BLOCK_BYTES = 64 << 10;
 
-    /** Where a ZIP archive has the name of its first entry. */
+    /** The offset of the first entry's name in a ZIP archive. */
     private static final int FIRST_NAME_OFFSET = 30;
 
     /** How much of the file's end is searched for the message of a writer that failed. */
     private static final int TAIL_BYTES = 4 << 10;
 
-    /** More than any key file or manifest takes. */
+    /** The limit for a key file or a manifest. It is larger than any real one. */
     private static final int SMALL_ENTRY_BYTES = 16 << 20;
 
     private final ZipFile zip;
@@ -48,7 +48,7 @@ public final class BackupFile implements Closeable {
     private final Manifest manifest;
     private final @Nullable EncryptionKey key;
 
-    /** The entries before the data key are plain. */
+    /** The cipher of the entries after the data key. The entries before it are not encrypted. */
     private DataCipher cipher = DataCipher.NONE;
 
     private BackupFile(ZipFile zip, String checksum, @Nullable EncryptionKey key) throws IOException {
@@ -132,7 +132,7 @@ public final class BackupFile implements Closeable {
                 "it is not a backup that ibid backup has written (a file of ibid export is loaded with ibid import)");
     }
 
-    /** Up to so many bytes, one character for each. */
+    /** Reads up to {@code count} bytes, as one character each. */
     private static String read(RandomAccessFile file, long position, int count) throws IOException {
         byte[] bytes = new byte[(int) Math.min(count, file.length() - position)];
         file.seek(position);
@@ -173,9 +173,7 @@ public final class BackupFile implements Closeable {
         }
     }
 
-    /**
-     * No entry's name ever becomes a path; an archive with other entries than its manifest's is refused all the same.
-     */
+    /** Rejects an archive with other entries than its manifest lists, although no entry's name ever becomes a path. */
     private void checkEntries() {
         List<String> expected = new ArrayList<>(List.of(BackupFormat.VERSION_ENTRY));
         if (isEncrypted()) {
@@ -205,7 +203,7 @@ public final class BackupFile implements Closeable {
         return key;
     }
 
-    /** Identifies the backup. */
+    /** Returns the checksum, which identifies the backup. */
     String checksum() {
         return checksum;
     }

@@ -10,8 +10,8 @@ final class BackupFormat {
     static final int VERSION = 1;
 
     /**
-     * Has the {@link #KEY_ENTRY} after the version. Each further entry is compressed with zlib, and then sealed as a
-     * stream under its name.
+     * The version of an encrypted backup, which has the {@link #KEY_ENTRY} after the version. Each further entry is
+     * compressed with zlib, and then sealed as a stream under its name.
      */
     static final int ENCRYPTED_VERSION = 2;
 
@@ -30,7 +30,7 @@ final class BackupFormat {
     static final int CHECKSUM_DIGITS = 64;
 
     /**
-     * A writer that fails ends its output with this prefix and the cause, since it may have no other way to tell its
+     * A writer that fails ends its output with this prefix and the cause, since it may have no other way to inform its
      * reader.
      */
     static final String FAILURE_PREFIX = "\nibid backup failed: ";

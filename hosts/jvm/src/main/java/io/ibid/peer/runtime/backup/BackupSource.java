@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database at one moment, held for a backup: its store and its attachments stay as they are until this is closed.
+ * A snapshot of one database for a backup. Its store and its attachments stay as they are until this source is closed.
  */
 public final class BackupSource implements AutoCloseable {
     /** The file in the log folder to which a restore writes the content of {@link #replaceAuditLog}. */
@@ -49,7 +49,7 @@ public final class BackupSource implements AutoCloseable {
     private final Deque<Runnable> releases;
     private Predicate<String> isAuthFileWanted = name -> true;
 
-    /** Null for the files in the folder. */
+    /** The replacement for the audit log; null to back up the files in the folder. */
     private @Nullable LogContent auditLog;
 
     /** Writes one log file of a backup, and does not close the stream. */
@@ -58,7 +58,7 @@ public final class BackupSource implements AutoCloseable {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** @param releases what {@link #close} runs, first to last */
+    /** @param releases the tasks that {@link #close} runs, first to last */
     BackupSource(DatabaseDirectory directory, Checkpoint checkpoint, Deque<Runnable> releases) {
         this(
                 directory.identity().databaseId(),
@@ -88,7 +88,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * A store that this process has open without a database on it, as a follower in a cluster has.
+     * Returns a source for a store that this process has open without a database on it, as a follower in a cluster has.
      *
      * @param options their folder holds the database's keys
      * @param snapshot a state between two commits; closed with the source
@@ -107,7 +107,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * Locks the folder of a database that is not open. Like any opening, it first completes what a crash has
+     * Locks the folder of a database that is not open. Like any opening, it first completes any work that a crash has
      * interrupted.
      *
      * @throws IbidException {@code store/persistence-directory-locked} while the database is open
@@ -117,7 +117,8 @@ public final class BackupSource implements AutoCloseable {
         try {
             DatabaseDirectory directory = new DatabaseDirectory(options);
             releases.push(directory::close);
-            // Only its log may change a replica; there, the restore completes an interrupted commit.
+            // Only its log may change a replica, so an interrupted commit in a replica is left for the restore to
+            // complete.
             if (ReplicaFolder.marker(directory.path()) == null) {
                 Store.recover(directory.durable());
             }
@@ -147,7 +148,7 @@ public final class BackupSource implements AutoCloseable {
         return checkpoint;
     }
 
-    /** The key of the database, which also encrypts its backup. */
+    /** Returns the key of the database, which also encrypts its backup. */
     public @Nullable EncryptionKey encryptionKey() {
         return key;
     }
@@ -166,14 +167,14 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * The backup holds this in place of the audit files in the folder, which may have entries of other databases and
+     * Backs up this content in place of the audit files in the folder, which may have entries of other databases and
      * lack those of other servers.
      */
     public void replaceAuditLog(LogContent content) {
         auditLog = content;
     }
 
-    /** The contents of the key files, by name. */
+    /** Returns the contents of the key files, by name. */
     SortedMap<String, byte[]> authFiles() {
         Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
         SortedMap<String, byte[]> contents = new TreeMap<>();
@@ -192,7 +193,7 @@ public final class BackupSource implements AutoCloseable {
         return contents;
     }
 
-    /** The files of the audit log, by their path below the log folder. */
+    /** Returns the files of the audit log, by their path below the log folder. */
     SortedMap<String, LogContent> logFiles() {
         SortedMap<String, LogContent> contents = new TreeMap<>();
         Path logs = folder.resolve(LogRouter.FOLDER);
@@ -223,7 +224,10 @@ public final class BackupSource implements AutoCloseable {
         }
     }
 
-    /** Any thread; idempotent. A backup that still reads the source fails with {@code store/closed}. */
+    /**
+     * Releases the snapshot. Thread-safe and idempotent. A backup that still reads the source fails with
+     * {@code store/closed}.
+     */
     @Override
     public synchronized void close() {
         while (!releases.isEmpty()) {

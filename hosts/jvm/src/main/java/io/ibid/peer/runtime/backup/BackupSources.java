@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Holds moments of an open database for backups. It never takes the write lock, so it delays no writer, and works on a
- * database that is read-only because its disk is full. Any thread but the loop's.
+ * Takes snapshots of an open database for backups. It never takes the write lock, so it delays no writer, and works on
+ * a database that is read-only because its disk is full. May be called from any thread but the loop's.
  */
 public final class BackupSources {
     private final Database database;
@@ -37,7 +37,7 @@ public final class BackupSources {
         this.closed = closed;
     }
 
-    /** The database as it is now, with every write that has been acknowledged. The caller closes it. */
+    /** Returns a snapshot of the database with every write that has been acknowledged. The caller closes it. */
     public BackupSource open() {
         Deque<Runnable> releases = new ArrayDeque<>();
         calls.enter(closed);
@@ -67,7 +67,7 @@ public final class BackupSources {
         paused.join();
     }
 
-    /** The database closes, and does not wait for backups: those in flight fail. */
+    /** Closes all sources when the database closes. Backups in flight are not awaited, and fail. */
     public void close() {
         List.copyOf(open).forEach(BackupSource::close);
     }

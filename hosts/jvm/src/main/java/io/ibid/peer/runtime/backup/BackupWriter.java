@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All
- * attachments of a database share one ZIP entry, because a ZIP writer remembers each entry until the end. One use.
+ * attachments of a database share one ZIP entry, because a ZIP writer remembers each entry until the end. Used once.
  */
 public final class BackupWriter {
     private static final int BLOCK_BYTES = 64 << 10;
 
-    /** Compressing so much takes about 0.1 ms. */
+    /** The size of one compression step, which takes about 0.1 ms. */
     private static final int STEP_BYTES = 2 << 10;
 
     private final ChecksumOutput checksum;
@@ -133,7 +133,7 @@ public final class BackupWriter {
                 source.store());
     }
 
-    /** Returns their paths. */
+    /** Writes the log files, and returns their paths. */
     private List<String> writeLogFiles(BackupSource source) throws IOException {
         List<String> paths = new ArrayList<>();
         for (var file : source.logFiles().entrySet()) {
@@ -161,7 +161,7 @@ public final class BackupWriter {
         return entries[0];
     }
 
-    /** Most large attachments are compressed already. */
+    /** Writes the attachments without compression, because most large ones are compressed already. */
     private long writeAttachments(BackupSource source) throws IOException {
         long[] files = {0};
         writeEntry(
@@ -177,7 +177,8 @@ public final class BackupWriter {
     }
 
     /**
-     * Verifies the content on the way. Unlike the store's blocks, a file has no checksum that reading it would check.
+     * Copies a blob and verifies its hash. Unlike the store's blocks, a file has no checksum that reading it would
+     * check.
      */
     private void copyContent(Blobs blobs, AttachmentId id, long length, OutputStream data) throws IOException {
         ContentDigest digest = new ContentDigest();

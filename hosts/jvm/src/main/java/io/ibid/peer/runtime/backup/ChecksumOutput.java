@@ -11,7 +11,7 @@ import java.security.MessageDigest;
 
 /**
  * Buffers a stream whose last bytes are a placeholder, and replaces those with the SHA-256 of all bytes before them.
- * One thread.
+ * Confined to one thread.
  */
 final class ChecksumOutput extends OutputStream {
     static final String PLACEHOLDER = "0".repeat(CHECKSUM_DIGITS);

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a backup holds.
+ * The table of contents of a backup.
  *
  * @param release the version of the software that wrote it
  * @param databases a server's main database comes first
@@ -24,7 +24,7 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
      * @param attachmentFiles the number of attachments that are too large to be in the store
      * @param authFiles the names of its key files
      * @param logFiles the paths of its log files, below the log folder
-     * @param store that of its folder, which a restore gives it again
+     * @param store the kind of store that it had, which a restore uses again
      */
     public record Database(
             String id,
@@ -34,12 +34,12 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
             List<String> authFiles,
             List<String> logFiles,
             StoreKind store) {
-        /** The name under which a log file is stored among the key files. */
+        /** Returns the name under which a log file is stored among the key files. */
         static String logName(int index) {
             return BackupFormat.LOG_PREFIX + index;
         }
 
-        /** The key files, and then the log files. */
+        /** Returns the key files, and then the log files. */
         List<String> storedFiles() {
             return Stream.concat(
                             authFiles.stream(),

@@ -34,8 +34,8 @@ import java.util.Objects;
 import java.util.zip.ZipException;
 
 /**
- * Makes the databases of a backup in a data folder. All of them are built and checked before the first one gets its
- * name. One use.
+ * Restores the databases of a backup into a data folder. All of them are built and checked before the first one is
+ * moved to its final name. Used once.
  */
 public final class Restore {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -46,17 +46,20 @@ public final class Restore {
         SALVAGE
     }
 
-    /** A change to each database after its check, and before it gets its name. */
+    /** A change to each database after its check, and before it is moved to its final name. */
     public interface Amendment {
         Amendment NONE = (databaseId, folder, cipher, store) -> List.of();
 
         /**
-         * @param store whose replacements are written afterwards
+         * @param store the restored store, whose replacements are written afterwards
          * @return sentences for the operator
          */
         List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store) throws IOException;
 
-        /** An interrupted restore is completed only by one whose amendment has the same name. */
+        /**
+         * Returns the amendment's name. An interrupted restore is completed only by a restore whose amendment has the
+         * same name.
+         */
         default String name() {
             return "";
         }
@@ -71,7 +74,7 @@ public final class Restore {
         this.onDamage = onDamage;
     }
 
-    /** As {@link #run(BackupFile, Path, OnDamage, Amendment)}, without an amendment. */
+    /** Works like {@link #run(BackupFile, Path, OnDamage, Amendment)}, without an amendment. */
     public static List<String> run(BackupFile backup, Path dataFolder, OnDamage onDamage) throws IOException {
         return run(backup, dataFolder, onDamage, Amendment.NONE);
     }
@@ -80,7 +83,7 @@ public final class Restore {
      * Restores each database as {@code dataFolder/ID}, or the only one as {@code dataFolder} if that is an app's
      * {@code ditto-ID}. A failure leaves nothing behind.
      *
-     * @return sentences about what a salvage has dropped, and those of the amendment
+     * @return sentences about the data that a salvage has dropped, and those of the amendment
      * @throws IbidException {@code io/already-exists} if the data folder has one of the databases,
      *     {@code store/corrupt} if one fails its check
      */
@@ -215,7 +218,7 @@ public final class Restore {
         }
     }
 
-    /** Allocates no more than the stream holds, whatever the length says. */
+    /** Reads the bytes, and allocates no more than the stream holds, even if the length is larger. */
     private static byte[] readBytes(DataInputStream in, int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {

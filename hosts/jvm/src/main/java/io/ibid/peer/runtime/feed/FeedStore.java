@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The definitions and outboxes of a database's change feeds. Reads see only what is durable, and a write returns once
- * it is durable. A write that is interrupted may still take effect. Any thread but the loop's.
+ * The definitions and outboxes of a database's change feeds. Reads see only durable data, and a write returns once it
+ * is durable. A write that is interrupted may still take effect. May be called from any thread but the loop's.
  */
 public final class FeedStore {
     private final Database database;
@@ -28,10 +28,13 @@ public final class FeedStore {
     private final InFlight calls;
     private final Supplier<IbidException> closed;
 
-    /** Numbers are not reused while the database is open, so a late step of a deleted feed cannot reach a new one. */
+    /**
+     * The last feed number. Numbers are not reused while the database is open, so a late step of a deleted feed cannot
+     * reach a new one.
+     */
     private final AtomicInteger lastNumber;
 
-    /** Loop only. */
+    /** Confined to the loop. */
     private boolean isSweeping;
 
     public FeedStore(Database database, Loop loop, InFlight calls, Supplier<IbidException> closed) {
@@ -87,7 +90,7 @@ public final class FeedStore {
         write(head -> FeedWork.delete(head, feed));
     }
 
-    /** Notes that the sink has all events before the position. */
+    /** Records that the sink has all events before the position. */
     public void acknowledge(int feed, Outbox.Position position) throws InterruptedException {
         write(head -> FeedWork.acknowledge(head, feed, position));
     }
@@ -128,16 +131,16 @@ public final class FeedStore {
     }
 
     /**
-     * Any thread. Removes what deleted feeds and overflows have left, in the background. Writes nothing if there is
-     * nothing to remove.
+     * Removes, in the background, the events that deleted feeds and overflows have left. Writes nothing if there are
+     * none. Thread-safe.
      */
     public void sweepInBackground() {
         loop.execute(this::continueSweeping);
     }
 
     /**
-     * Loop. A step fails only if the storage has failed or is closing, which the write path reports. The next opening
-     * continues.
+     * Runs the next step, on the loop. A step fails only if the storage has failed or is closing, which the write path
+     * reports. The sweep then resumes at the next opening.
      */
     private void continueSweeping() {
         if (isSweeping || calls.isClosed()) {

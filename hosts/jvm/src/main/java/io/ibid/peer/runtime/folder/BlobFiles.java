@@ -5,7 +5,7 @@ public interface BlobFiles extends FolderBlobs {
     @Override
     NewFile append();
 
-    /** Names a finished file in an error. */
+    /** Returns the name by which an error refers to a finished file. */
     String describe(String name);
 
     /** A new file whose header can be written last. */

@@ -18,15 +18,15 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Changes the store of a closed folder. Every entry is copied as it is, so the database keeps its identity, its resume
- * tokens and its undelivered changes. The copy is read back and compared before a {@link FolderUpdate} puts it in
- * place.
+ * Converts a closed folder to another kind of store. Every entry is copied as it is, so the database keeps its
+ * identity, its resume tokens and its undelivered changes. The copy is read back and compared before a
+ * {@link FolderUpdate} puts it in place.
  */
 public final class Conversion {
     private Conversion() {}
 
     /**
-     * Returns the store that the folder had. If that is the wanted one, nothing is copied.
+     * Converts the folder, and returns the kind of store that it had. If that is the wanted one, nothing is copied.
      *
      * @throws IbidException as opening the database does, and {@code store/backend} when the disk has no space for the
      *     copy

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * {@link FormatMarker} says "encrypted".
  */
 final class DataKeyFile {
-    /** More than any scheme needs. */
+    /** The most bytes that are read. No scheme needs as many. */
     private static final int READ_BYTES = 4 << 10;
 
     private DataKeyFile() {}
 
     /**
-     * Changes no file.
+     * Returns the folder's cipher, without changing any file.
      *
      * @throws IbidException one of the five {@code encryption/…} errors
      */
@@ -36,7 +36,7 @@ final class DataKeyFile {
         return open(folder, FormatMarker.isEncrypted(folder), key);
     }
 
-    /** As {@link #open(Path, EncryptionKey)}, whatever the marker says. */
+    /** Works like {@link #open(Path, EncryptionKey)}, but ignores the marker. */
     static DataCipher open(Path folder, boolean isEncrypted, @Nullable EncryptionKey key) {
         if (!isEncrypted) {
             if (key == null) {
@@ -70,7 +70,7 @@ final class DataKeyFile {
         return "the database in " + folder;
     }
 
-    /** Whether the folder is encrypted with this key. */
+    /** Returns whether the folder is encrypted with this key. */
     static boolean fits(Path folder, EncryptionKey key) {
         try {
             return FormatMarker.isEncrypted(folder) && open(folder, key).encrypts();
@@ -83,8 +83,8 @@ final class DataKeyFile {
     }
 
     /**
-     * A data key that opens neither the device key nor the store is another folder's. Those files are then intact, and
-     * must not be salvaged.
+     * Rejects a data key that opens neither the device key nor the store, because it belongs to another folder. Those
+     * files are then intact, and must not be salvaged.
      */
     static void requireOwnKey(Path folder, DataCipher cipher) {
         if (cipher.encrypts()
@@ -101,12 +101,12 @@ final class DataKeyFile {
         return KeyCopies.FILES.stream().anyMatch(name -> Files.exists(folder.resolve(name)));
     }
 
-    /** What both files should hold. The key fits. */
+    /** Returns the content that both files should have. The key must be the folder's. */
     static byte[] wrapped(Path folder, EncryptionKey key) {
         return unwrap(folder, key).wrapped();
     }
 
-    /** The files that are damaged, missing or outdated. */
+    /** Returns the files that are damaged, missing or outdated. */
     static List<String> differing(Path folder, byte[] wrapped) {
         return KeyCopies.FILES.stream()
                 .filter(name -> !Arrays.equals(read(folder.resolve(name)), wrapped))

@@ -13,8 +13,9 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Keeps the wrapped data key in an open folder. It completes both files at the opening and the closing, and in between
- * as soon as neither is left: no later process could read the writes that this one confirms. Thread-safe.
+ * Keeps the wrapped data key in an open folder. It restores a missing copy when the folder is opened and closed. If
+ * both copies are lost in between, it restores them at once, because no later process could read the writes that this
+ * one acknowledges. Thread-safe.
  */
 final class DataKeyWatch implements AutoCloseable {
     private static final Logger LOG = Logs.of(DataKeyWatch.class);
@@ -24,7 +25,7 @@ final class DataKeyWatch implements AutoCloseable {
     private final ScanSchedule scans = new ScanSchedule();
     private final FolderFence fence;
 
-    /** Writing a file passes the fence, and so comes here again. */
+    /** Prevents recursion: writing a file passes the fence, which calls this class again. */
     private boolean isRestoring;
 
     DataKeyWatch(Path folder, byte[] wrapped) {
@@ -34,7 +35,10 @@ final class DataKeyWatch implements AutoCloseable {
         this.fence = FolderFence.around(folder, this::check);
     }
 
-    /** One file suffices, so the database opens even if the other cannot be written, as on a full disk. */
+    /**
+     * Restores a missing copy. One file suffices, so the database opens even if the other cannot be written, as on a
+     * full disk.
+     */
     private void completeCopies() {
         try {
             FolderFence.check(folder);

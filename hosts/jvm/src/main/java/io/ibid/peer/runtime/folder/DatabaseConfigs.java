@@ -35,7 +35,7 @@ public final class DatabaseConfigs {
         return isUuid(databaseId) ? databaseId.toLowerCase(Locale.ROOT) : databaseId;
     }
 
-    /** What the core is opened with. */
+    /** Returns the configuration with which the core's database is opened. */
     public static DatabaseConfig of(StoreIdentity identity, Parameters initial, boolean server, boolean isReplicated) {
         ParameterValues values = initial.current();
         SyncConfig standard = SyncConfig.of(identity.databaseId(), PeerKey.of(identity.devicePublicKey()), server);

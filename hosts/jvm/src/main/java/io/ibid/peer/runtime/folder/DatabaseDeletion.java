@@ -45,14 +45,14 @@ public final class DatabaseDeletion {
             throw failure(directory, e);
         }
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            // A directory with files of the application, or a mount point, stays.
+            // The directory stays if it has files of the application, or is a mount point.
             boolean unused = directory.toFile().delete();
         }
     }
 
     /**
-     * A marker that names the database suffices, also in a newer format: an app that was downgraded has no other way
-     * out.
+     * Checks that the directory belongs to the database. A marker that names the database suffices, even in a newer
+     * format, because an app that was downgraded has no other way to recover.
      */
     private static void requireOwner(Path directory, String databaseId) {
         MarkerText marker = FormatMarker.read(directory);
@@ -67,7 +67,10 @@ public final class DatabaseDeletion {
         }
     }
 
-    /** Null if the store does not tell, as without its key or on a full disk. The caller's word then counts. */
+    /**
+     * Returns the database id from the store, or null if the store cannot be read, as without its key or on a full
+     * disk. The id that the caller gave is then trusted.
+     */
     private static @Nullable String ownerOfStore(Path directory) {
         try {
             return DataKeyFile.exists(directory) ? null : MarkerRepair.owner(directory, DataCipher.NONE);
@@ -79,7 +82,9 @@ public final class DatabaseDeletion {
         }
     }
 
-    /** Deletes what is left of a database that is marked as being deleted. The caller holds the directory's lock. */
+    /**
+     * Deletes the remaining files of a database that is marked as being deleted. The caller holds the directory's lock.
+     */
     static void completeIfBegun(Path directory) {
         if (!FormatMarker.isDeleting(directory)) {
             return;

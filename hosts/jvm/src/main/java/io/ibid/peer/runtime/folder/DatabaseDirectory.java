@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
  * {@code ditto_replication} disposable staging, {@code ditto_attachments} blobs, {@code ditto_auth} the device key. A
- * database in memory has a temporary one for blobs and key.
+ * database in memory has a temporary directory for its blobs and its key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
     /** The directory of the durable store. */
     public static final String STORE = "ditto_store";
 
-    /** An app's default directory has this before the database id. */
+    /** The prefix of an app's default directory, which the database id follows. */
     public static final String APP_PREFIX = "ditto-";
 
     /** The directory of the device's keys and logins. */
@@ -49,11 +49,11 @@ public final class DatabaseDirectory implements AutoCloseable {
     private final Blobs blobs;
     private final MemoryAccounts memory;
 
-    /** What happens to a damaged store. */
+    /** How opening treats a damaged store. */
     public enum OnDamage {
-        /** For servers and commands, whose operator decides. */
+        /** Reports the damage. For servers and commands, whose operator decides. */
         REPORT,
-        /** For devices. */
+        /** Salvages the store. For devices. */
         SALVAGE
     }
 
@@ -173,13 +173,13 @@ public final class DatabaseDirectory implements AutoCloseable {
         void close();
     }
 
-    /** The engine of a directory that this process has locked. */
+    /** Returns the engine of a directory that this process has locked. */
     public static StoreEngine engine(DatabaseOptions options) {
         return StoreKind.of(Objects.requireNonNull(options.directory())).engine(cipherOf(options));
     }
 
     /**
-     * The cipher of an existing directory.
+     * Returns the cipher of an existing directory.
      *
      * @throws IbidException {@code encryption/…} if the options' key does not fit
      */
@@ -187,12 +187,12 @@ public final class DatabaseDirectory implements AutoCloseable {
         return DataKeyFile.open(Objects.requireNonNull(options.directory()), options.encryptionKey());
     }
 
-    /** The id of the database in a directory; empty if it has none. */
+    /** Returns the id of the database in a directory; empty if it has none. */
     public static String databaseIdOf(Path path) {
         return FormatMarker.databaseId(path);
     }
 
-    /** Whether the directory has a store, or gets it when an interrupted conversion is completed. */
+    /** Returns whether the directory has a store, or gets it when an interrupted conversion is completed. */
     public static boolean hasStore(Path path) {
         return Files.isDirectory(path.resolve(STORE)) || FormatMarker.isUpdating(path);
     }
@@ -231,7 +231,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         return cipher;
     }
 
-    /** Null for a database in memory, and for the leader of a replicated one. */
+    /** Returns the reserve file; null for a database in memory, and for the leader of a replicated one. */
     public @Nullable ReserveFile reserve() {
         return reserve;
     }
@@ -244,7 +244,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         return durable;
     }
 
-    /** What lies below {@link #durable} in a directory that salvages itself; else null. */
+    /** Returns the storage below {@link #durable} if the directory salvages itself, and otherwise null. */
     public @Nullable SalvagingStorage salvaging() {
         return salvaging;
     }
@@ -261,7 +261,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         return blobs;
     }
 
-    /** Flushes, closes and unlocks, in the reverse order of opening, each even when another one fails. Idempotent. */
+    /** Flushes, closes and unlocks, in the reverse order of opening, and continues if a step fails. Idempotent. */
     @Override
     public void close() {
         RuntimeException first = null;

@@ -12,19 +12,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a database is opened.
+ * The options with which a database is opened.
  *
- * @param directory the database's own directory, created when absent; null: in memory, gone at close
- * @param databaseId 1 to 64 letters, digits, {@code _} and {@code -}; a UUID is taken in lower case
+ * @param directory the database's own directory, which is created if it is absent; null for a database in memory, whose
+ *     data is lost when it closes
+ * @param databaseId 1 to 64 letters, digits, {@code _} and {@code -}; a UUID is converted to lower case
  * @param profile how much memory the storage may use
- * @param server whether this peer is a server: it takes all user collections of every remote peer
- * @param workers threads for statements of virtual threads, units of remote peers and other blocking work
- * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this
+ * @param server whether this peer is a server, which subscribes to all user collections of every remote peer
+ * @param workers the number of threads for statements of virtual threads, units of remote peers and other blocking work
+ * @param sharedKey the key that all admitted peers have; if it is null, peers are not authenticated and connect on this
  *     machine only
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
- * @param parameters system parameters by name, which win over the environment
- * @param leadership on the leader of a replicated database, what it writes through; else null
- * @param encryptionKey that of the directory; null if it is not encrypted
+ * @param parameters system parameters by name, which override the environment
+ * @param leadership the term through which the leader of a replicated database writes; otherwise null
+ * @param encryptionKey the key of the directory; null if it is not encrypted
  */
 public record DatabaseOptions(
         @Nullable Path directory,
@@ -42,7 +43,7 @@ public record DatabaseOptions(
         databaseId = DatabaseConfigs.checkedId(databaseId);
     }
 
-    /** A database that is not replicated. */
+    /** Creates the options of a database that is not replicated. */
     public DatabaseOptions(
             @Nullable Path directory,
             String databaseId,
@@ -55,7 +56,7 @@ public record DatabaseOptions(
         this(directory, databaseId, profile, server, workers, sharedKey, environment, parameters, null, null);
     }
 
-    /** Without a shared key and without configured parameters. */
+    /** Creates options without a shared key and without configured parameters. */
     public DatabaseOptions(
             @Nullable Path directory,
             String databaseId,
@@ -66,17 +67,17 @@ public record DatabaseOptions(
         this(directory, databaseId, profile, server, workers, null, environment, Value.Struct.EMPTY);
     }
 
-    /** A peer of an app or a command: the small profile. */
+    /** Returns the options for a peer of an app or a command, which uses the small profile. */
     public static DatabaseOptions peer(@Nullable Path directory, String databaseId) {
         return new DatabaseOptions(directory, databaseId, Profile.SMALL, false, 4, System.getenv());
     }
 
-    /** A server. */
+    /** Returns the options for a server. */
     public static DatabaseOptions server(Path directory, String databaseId) {
         return new DatabaseOptions(directory, databaseId, Profile.SERVER, true, 8, System.getenv());
     }
 
-    /** The same with other variables than those of the process. */
+    /** Returns a copy with other environment variables than those of the process. */
     public DatabaseOptions under(Map<String, String> variables) {
         return new DatabaseOptions(
                 directory,
@@ -91,7 +92,7 @@ public record DatabaseOptions(
                 encryptionKey);
     }
 
-    /** The same for a group of peers that know each other by a key. */
+    /** Returns a copy for a group of peers that authenticate each other with a shared key. */
     public DatabaseOptions sharing(@Nullable SharedKey key) {
         return new DatabaseOptions(
                 directory,
@@ -106,13 +107,13 @@ public record DatabaseOptions(
                 encryptionKey);
     }
 
-    /** The same for a directory that is, or will be, encrypted with this key. */
+    /** Returns a copy for a directory that is, or will be, encrypted with this key. */
     public DatabaseOptions encryptedWith(@Nullable EncryptionKey key) {
         return new DatabaseOptions(
                 directory, databaseId, profile, server, workers, sharedKey, environment, parameters, leadership, key);
     }
 
-    /** The same in another directory. */
+    /** Returns a copy for another directory. */
     public DatabaseOptions in(Path folder) {
         return new DatabaseOptions(
                 folder,
@@ -127,7 +128,7 @@ public record DatabaseOptions(
                 encryptionKey);
     }
 
-    /** The same with these system parameters. */
+    /** Returns a copy with these system parameters. */
     public DatabaseOptions withParameters(Value.Struct values) {
         return new DatabaseOptions(
                 directory,
@@ -142,7 +143,7 @@ public record DatabaseOptions(
                 encryptionKey);
     }
 
-    /** The same for one term as the leader of a replicated database. */
+    /** Returns a copy for one term as the leader of a replicated database. */
     public DatabaseOptions leading(Leadership term) {
         return new DatabaseOptions(
                 directory,
@@ -158,8 +159,8 @@ public record DatabaseOptions(
     }
 
     /**
-     * The same for a further database of a server, in a folder beside this one's. It has the small profile, because
-     * memtables lie outside the heap and its budget, and each database has its own.
+     * Returns a copy for a further database of a server, in a folder beside this one's. It has the small profile,
+     * because memtables lie outside the heap and its budget, and each database has its own.
      */
     public DatabaseOptions sibling(String id) {
         String checked = peer(null, id).databaseId();
@@ -179,7 +180,7 @@ public record DatabaseOptions(
                 encryptionKey);
     }
 
-    /** What the core is opened with. */
+    /** Returns the configuration with which the core's database is opened. */
     public DatabaseConfig config(StoreIdentity identity) {
         return DatabaseConfigs.of(
                 identity, new Parameters(server, environment, parameters), server, leadership != null);

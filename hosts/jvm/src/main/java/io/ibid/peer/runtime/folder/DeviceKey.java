@@ -20,17 +20,17 @@ import java.util.Base64;
 import org.slf4j.Logger;
 
 /**
- * The P-256 key pair of one database directory: it names the device towards its remote peers. {@link DeviceKeyFiles}
- * keeps it.
+ * The P-256 key pair of one database directory, which identifies the device to its remote peers. {@link DeviceKeyFiles}
+ * stores it.
  */
 public final class DeviceKey implements Signatures {
     private static final Logger LOG = Logs.of(DeviceKey.class);
 
     /** What to do when no intact private key is left. */
     enum IfLost {
-        /** For a server, whose devices trust its key. */
+        /** Fails the opening. For a server, whose devices trust its key. */
         REFUSE,
-        /** For a device, which has nobody to ask. It keeps its documents. */
+        /** Generates a new key, and keeps the documents. For a device, which has no operator. */
         RENEW
     }
 
@@ -43,8 +43,8 @@ public final class DeviceKey implements Signatures {
     }
 
     /**
-     * Reads the key pair and repairs its files, or makes one in a directory that has none. An operator asks for a new
-     * key by deleting {@code device_key}; on a device, that file is restored like any other.
+     * Reads the key pair and repairs its files, or generates one in a directory that has none. An operator asks for a
+     * new key by deleting {@code device_key}; on a device, that file is restored like any other.
      *
      * @throws IbidException {@code store/corrupt} when the key is lost, and may not be renewed
      */
@@ -91,7 +91,7 @@ public final class DeviceKey implements Signatures {
         }
     }
 
-    /** The compressed public point, 33 bytes. */
+    /** Returns the compressed public point, 33 bytes. */
     byte[] publicPoint() {
         return publicPoint.clone();
     }
@@ -119,7 +119,7 @@ public final class DeviceKey implements Signatures {
         }
     }
 
-    /** The peer key as text: {@code pk} and the public point in base64url without padding. */
+    /** Returns the peer key as a string: {@code pk} and the public point in base64url without padding. */
     public String peerKey() {
         return "pk" + Base64.getUrlEncoder().withoutPadding().encodeToString(publicPoint);
     }

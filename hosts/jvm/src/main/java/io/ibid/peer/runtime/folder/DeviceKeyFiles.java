@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * The files of a {@link DeviceKey}: {@code device_key} (PKCS#8), {@code device_key.pub} (X.509), both DER, and
  * {@code device_key.copy}, which has the public and then the private key. Any one of them may be lost. Deriving the
  * public key proves that two keys belong together, but takes too long for each opening, so it is done only when the
- * files disagree. One use.
+ * files disagree. Used once.
  */
 final class DeviceKeyFiles {
     private static final Logger LOG = Logs.of(DeviceKeyFiles.class);
@@ -47,13 +47,16 @@ final class DeviceKeyFiles {
         this.cipher = cipher;
     }
 
-    /** Whether the public key has the length of a sealed one; null if its file does not tell. */
+    /**
+     * Returns whether the public key's file has the length of a sealed key; null if the length is neither that nor that
+     * of a plain key.
+     */
     static @Nullable Boolean looksSealed(Path directory) {
         long overhead = directory.resolve(PUBLIC_FILE).toFile().length() - PUBLIC_BYTES;
         return overhead == 0 || overhead == DataCipher.OVERHEAD_BYTES ? Boolean.valueOf(overhead > 0) : null;
     }
 
-    /** Whether the cipher opens one of the files, or there is none to tell. */
+    /** Returns whether the cipher opens one of the files, or none of them exists. */
     static boolean isSealedWith(Path directory, DataCipher cipher) {
         DeviceKeyFiles files = new DeviceKeyFiles(directory, cipher);
         try {
@@ -69,7 +72,9 @@ final class DeviceKeyFiles {
         return FILES.stream().noneMatch(name -> Files.exists(directory.resolve(name)));
     }
 
-    /** Returns the key pair, and rewrites the files that do not hold it. Null if no intact private key is left. */
+    /**
+     * Returns the key pair, and rewrites the files that do not hold it. Returns null if no intact private key is left.
+     */
     @Nullable
     KeyPair recover() throws IOException {
         byte[] publicBytes = read(PUBLIC_FILE);
@@ -93,7 +98,8 @@ final class DeviceKeyFiles {
     }
 
     /**
-     * Most damaged private keys are valid keys too, so one counts only if a public key confirms it, or if none could.
+     * Chooses the intact key pair. Most damaged private keys are valid keys too, so a private key is accepted only if a
+     * public key confirms it, or if no intact public key is left.
      */
     private static @Nullable KeyPair choose(
             @Nullable KeyPair first, byte[] publicBytes, @Nullable KeyPair copy, byte[] copiedPublicBytes) {
@@ -107,7 +113,7 @@ final class DeviceKeyFiles {
         return parsePublic(publicBytes) == null && parsePublic(copiedPublicBytes) == null ? first : null;
     }
 
-    /** The key is usable even if its files cannot be written, as on a full disk. */
+    /** Rewrites the damaged files. The key is usable even if they cannot be written, as on a full disk. */
     private void repair(KeyPair pair, byte[] publicBytes, byte[] privateBytes) {
         try {
             restore(PUBLIC_FILE, publicBytes, pair.getPublic().getEncoded());
@@ -129,8 +135,8 @@ final class DeviceKeyFiles {
     }
 
     /**
-     * After a crash no old key is left that could come back: the private file goes first, and its new content completes
-     * the pair.
+     * Replaces the key pair so that no old key can come back after a crash: the old private key is deleted first, and
+     * the new one completes the pair.
      */
     void replace(KeyPair pair) throws IOException {
         Files.deleteIfExists(directory.resolve(COPY_FILE));
@@ -153,7 +159,10 @@ final class DeviceKeyFiles {
                 .array();
     }
 
-    /** Empty if the file is missing or its seal is broken. Any other error may pass, and is not taken for damage. */
+    /**
+     * Returns the file's content; empty if the file is missing or its seal is broken. Any other error may be transient,
+     * and does not count as damage.
+     */
     private byte[] read(String name) throws IOException {
         try {
             return cipher.readFile(directory.resolve(name));
@@ -162,7 +171,7 @@ final class DeviceKeyFiles {
         }
     }
 
-    /** Null unless the bytes are a private key. */
+    /** Returns the key pair of a private key; null unless the bytes are one. */
     private static @Nullable KeyPair derive(byte[] privateBytes) {
         ECPrivateKey key = parsePrivate(privateBytes);
         try {

@@ -51,7 +51,7 @@ final class DeviceStore {
         return SalvagingStorage.open(files, surroundings(identity, blobs), knownDamage);
     }
 
-    /** A store whose salvage builds a new one, which then takes its place. Such a store has no key. */
+    /** A store whose salvage builds a new one, which then replaces it. Such a store is not encrypted. */
     private record ReplacedFiles(Path database, Path store, StoreEngine engine, Profile profile) implements StoreFiles {
         @Override
         public Folder folder() {
@@ -68,7 +68,10 @@ final class DeviceStore {
             return engine.open(store, profile);
         }
 
-        /** The copy is compacted at the end. An attempt that cannot fit would only fill the disk for everybody. */
+        /**
+         * Checks that the disk has space for the copy and for its final compaction. An attempt that cannot fit would
+         * only fill the disk for all programs.
+         */
         private void requireSpace() throws IOException {
             long neededBytes = SPARE_BYTES;
             for (String name : folder().names()) {

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The right of one process to a directory. It rests on two {@link LockFile}s, so that a second process is refused even
- * if one was removed. Releases up to 0.3.0 know only {@code __ditto_lock}. Thread-safe.
+ * The exclusive lock of one process on a directory. It uses two {@link LockFile}s, so that a second process is rejected
+ * even if one of them was removed. Releases up to 0.3.0 know only {@code __ditto_lock}. Thread-safe.
  *
- * <p>Every process that opens the directory locks that file, and creates it if it must. So while its path leads to the
- * file that this process holds, the directory is in its place and has no other writer. The {@link FolderFence} checks
- * that. A file that is merely absent has let nobody in, and is created again. If another has taken its place, this
- * process stops writing for good.
+ * <p>Every process that opens the directory locks that file, and creates it if necessary. So while its path leads to
+ * the file that this process holds, the directory is in its place and has no other writer. The {@link FolderFence}
+ * checks that. If the file is merely absent, no other process has opened the directory, and the file is created again.
+ * If another file has replaced it, this process stops writing permanently.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = Logs.of(DirectoryLock.class);
@@ -33,8 +33,8 @@ final class DirectoryLock implements AutoCloseable {
     private static final String SECOND_FILE = "ibid_owner";
 
     /**
-     * The directories that this process has locked. Asked first, because a refused attempt that opens a file drops the
-     * system's lock.
+     * The directories that this process has locked. This set is checked first, because a rejected attempt that opens
+     * and closes the file would drop the operating system's lock.
      */
     private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
@@ -85,7 +85,7 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** The instance whose directory has disappeared must be closed first. */
+    /** Rejects a directory that has disappeared while this process has it open. That instance must be closed first. */
     private static void requireUnlockedHere(Path directory) {
         if (LOCKED_HERE.contains(directory.toAbsolutePath().normalize())) {
             throw LockFile.inUse(directory, "this process");
@@ -93,8 +93,8 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * The second file comes first, so that a process which is refused does not create the other, and so does not stop
-     * its owner.
+     * Locks both files. The second file is locked first, so that a rejected process does not create the other one,
+     * which would stop the owner.
      */
     private static DirectoryLock lock(Path directory, Path real) throws IOException {
         LockFile second = LockFile.acquire(directory, SECOND_FILE);
@@ -154,8 +154,8 @@ final class DirectoryLock implements AutoCloseable {
 
     /**
      * Releases the lock and deletes its files. POSIX deletes them while they are still locked, so that no new owner
-     * loses its file. Windows deletes only closed files, and therefore never that of a new owner. A file that stays
-     * keeps nobody out.
+     * loses its file. Windows deletes only closed files, and therefore never that of a new owner. A file that remains
+     * does not block the next process.
      */
     synchronized void closeAndDelete() {
         List<File> undeleted = loss != null

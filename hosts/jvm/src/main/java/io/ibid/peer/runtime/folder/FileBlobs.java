@@ -20,14 +20,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put
- * together in any order, {@code NUMBER.part} while it is written from its beginning. Any thread.
+ * Stores blobs as one file each: {@code NAME} when it is finished, {@code NAME.fetch} while it is assembled in any
+ * order, and {@code NUMBER.part} while it is written sequentially. Thread-safe.
  */
 final class FileBlobs implements BlobFiles {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
 
-    /** Shared, because a replica downloads into the folder of a database that may be open. */
+    /**
+     * The counter for the names of part files. It is static, because a replica downloads into the folder of a database
+     * that may be open.
+     */
     private static final AtomicLong PARTS = new AtomicLong();
 
     private final Path directory;
@@ -98,7 +101,7 @@ final class FileBlobs implements BlobFiles {
     private static int read(FileChannel channel, long offset, byte[] into, int at, int length) throws IOException {
         ByteBuffer rest = ByteBuffer.wrap(into, at, length);
         while (rest.hasRemaining() && channel.read(rest, offset + rest.position() - at) >= 0) {
-            // A read may give less than was asked for.
+            // A read may return fewer bytes than were requested.
         }
         return rest.position() - at;
     }
@@ -294,7 +297,8 @@ final class FileBlobs implements BlobFiles {
         public void finish() {
             sync();
             try {
-                // The channel closes last, so that a concurrent read always finds one of the two.
+                // The channel closes last, so that a concurrent read always finds the open channel or the finished
+                // file.
                 DurableFile.move(partialFile(name), file(name));
                 isFinished = true;
             } catch (IOException e) {

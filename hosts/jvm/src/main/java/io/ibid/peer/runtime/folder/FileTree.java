@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory with everything below it. */
+/** Creates and deletes directory trees. */
 public final class FileTree {
     private FileTree() {}
 
@@ -33,7 +33,8 @@ public final class FileTree {
     }
 
     /**
-     * Creates the directory, for its owner alone, and its parents, with durable names. Leaves one that exists as it is.
+     * Creates the directory, for its owner alone, and its parents, with durable names. Leaves an existing directory as
+     * it is.
      */
     static void create(Path directory) {
         try {
@@ -48,7 +49,7 @@ public final class FileTree {
         }
     }
 
-    /** A new directory for a database that lives in memory. */
+    /** Creates a temporary directory for an in-memory database. */
     static Path temporary() {
         try {
             return Files.createTempDirectory("ibid-memory-");

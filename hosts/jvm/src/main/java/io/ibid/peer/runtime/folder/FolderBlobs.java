@@ -24,6 +24,6 @@ public interface FolderBlobs extends Blobs {
         return cipher.encrypts() ? new SealedBlobs(files, cipher) : files;
     }
 
-    /** The names of the finished and the partial files. */
+    /** Returns the names of the finished and the partial files. */
     List<String> names();
 }

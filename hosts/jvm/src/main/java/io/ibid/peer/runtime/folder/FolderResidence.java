@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The place of a database's folder, told by an empty file in it that is made anew before the first write since the
- * database was opened. No copy of a file was born when the file was, so a mark that was copied fits no file: neither in
- * a copy of the folder, nor when a backup is put back, be it over the files that are there. A folder that is renamed or
- * moved within its file system stays what it was. Where the time of birth cannot be had, the file's number in the file
- * system stands in for it; not everywhere is that the same after each start. With them goes a fingerprint of the
- * machine, for disks that are cloned block by block.
+ * Detects that a database's folder was copied or restored, by means of an empty file in it.
+ *
+ * <p>The file is created anew before the first write after each opening, and the store records a mark with its creation
+ * time. A copy of a file has another creation time, so the recorded mark matches no file in a copy of the folder or in
+ * a restored backup, even one that was restored over the existing files. A folder that is renamed or moved within its
+ * file system keeps its identity. Where the creation time is unavailable, the inode number is used instead, although
+ * not every file system keeps that across restarts. The mark also has a fingerprint of the machine, for disks that are
+ * cloned block by block.
  */
 final class FolderResidence implements Residence {
     private static final Logger log = Logs.of(FolderResidence.class);
@@ -35,18 +37,18 @@ final class FolderResidence implements Residence {
     private static final List<Path> MACHINE_IDS =
             List.of(Path.of("/etc/machine-id"), Path.of("/var/lib/dbus/machine-id"));
 
-    /** Unlike any time at which a file is born. */
+    /** The modification time that a mark's file is given. It differs from every real creation time. */
     private static final FileTime MODIFIED = FileTime.fromMillis(0);
 
     private final Path directory;
     private final String machine;
 
-    /** @param directory where the files are made; exists */
+    /** @param directory an existing directory, in which the files are created */
     FolderResidence(Path directory) {
         this(directory, machine());
     }
 
-    /** @param machine the fingerprint of the machine; empty: it has none */
+    /** @param machine the fingerprint of the machine; empty if it has none */
     FolderResidence(Path directory, String machine) {
         this.directory = directory;
         this.machine = machine;
@@ -63,10 +65,10 @@ final class FolderResidence implements Residence {
     }
 
     /**
-     * What the file system says of a file and cannot be told to say.
+     * The attributes of a file that the file system assigns, and that a copy cannot reproduce.
      *
-     * @param born when the file was made; empty where that is not known
-     * @param number the file's number; empty where files have none
+     * @param born the creation time; empty where it is unknown
+     * @param number the inode number; empty where files have none
      */
     private record Trace(String born, String number) {
         boolean isOf(String bornThen, String numberThen) {
@@ -110,11 +112,11 @@ final class FolderResidence implements Residence {
         }
     }
 
-    /** Null when there is no such file. */
+    /** Returns the file's attributes, or null if there is no such file. */
     private static @Nullable Trace trace(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            // Who does not know the time of birth gives the time of the last change.
+            // A file system without creation times reports the modification time instead.
             boolean isKnown = !attributes.creationTime().equals(attributes.lastModifiedTime());
             Instant born = attributes.creationTime().toInstant();
             return new Trace(isKnown ? born.getEpochSecond() + "." + born.getNano() : "", number(file));
@@ -123,7 +125,7 @@ final class FolderResidence implements Residence {
         }
     }
 
-    /** Not the number of the device, which changes from one start of the machine to the next. */
+    /** Returns the inode number, without the device number, which changes from one boot to the next. */
     private static String number(Path file) throws IOException {
         return file.getFileSystem().supportedFileAttributeViews().contains("unix")
                 ? String.valueOf(Files.getAttribute(file, "unix:ino"))
@@ -134,7 +136,7 @@ final class FolderResidence implements Residence {
         return String.valueOf(file.getFileName()).startsWith(PREFIX);
     }
 
-    /** Whether anything was ever written to the store of this folder. */
+    /** Returns whether anything was ever written to the store of this folder. */
     boolean isMarked() {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             return files.iterator().hasNext();
@@ -162,7 +164,7 @@ final class FolderResidence implements Residence {
         return "";
     }
 
-    /** The id itself is nobody's business. */
+    /** Returns a hash of the machine id, because the id itself is confidential. */
     private static String fingerprint(String id) {
         byte[] hash = Sha256.digest().digest(("ibid machine " + id).getBytes(StandardCharsets.UTF_8));
         return Hex.format(Arrays.copyOf(hash, 8));

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Replaces several entries of a locked database folder atomically. One use.
+ * Replaces several entries of a locked database folder atomically. Used once.
  *
  * <p>The caller builds the new entries in {@code ibid_staged}. The update commits when the folder's
  * {@link FormatMarker} records it. The entries then move into place, the new marker last. After a crash, the next
@@ -27,8 +27,8 @@ final class FolderUpdate implements AutoCloseable {
     private static final String STAGED = "ibid_staged";
 
     /**
-     * Its files are replaced one by one, because a copy of the {@link FolderResidence}'s file would change the store's
-     * identity.
+     * The folder whose files are replaced one by one, because a copy of the {@link FolderResidence}'s file would change
+     * the store's identity.
      */
     private static final String AUTH = "ditto_auth";
 
@@ -42,7 +42,8 @@ final class FolderUpdate implements AutoCloseable {
     }
 
     /**
-     * Returns where to build the replacement of a file or directory of the folder. The caller fsyncs what it builds.
+     * Returns where to build the replacement of a file or directory of the folder. The caller fsyncs the files that it
+     * builds.
      */
     Path stage(String name) throws IOException {
         Path target = folder.resolve(name);
@@ -52,7 +53,10 @@ final class FolderUpdate implements AutoCloseable {
         return staged.resolve(name);
     }
 
-    /** Tries a rename, because a bind mount has the same device as its parent. */
+    /**
+     * Returns whether the directory is a mount point. It tries a rename, because a bind mount has the same device as
+     * its parent.
+     */
     private boolean isMountPoint(Path directory) throws IOException {
         Path probe = Files.createFile(staged.resolve("ibid_probe"));
         Path moved = directory.resolve("ibid_probe");
@@ -71,7 +75,7 @@ final class FolderUpdate implements AutoCloseable {
         FormatMarker.markUpdating(folder);
     }
 
-    /** As {@link #commit}, for entries that are sealed with a new data key. */
+    /** Works like {@link #commit}, for entries that are sealed with a new data key. */
     void commitEncrypted(EncryptionKey key, DataCipher cipher) throws IOException {
         for (String name : KeyCopies.FILES) {
             stage(name);
@@ -87,10 +91,13 @@ final class FolderUpdate implements AutoCloseable {
         recover(folder);
     }
 
-    /** As {@link #close}, for an update that a crash may have interrupted. The caller holds the folder's lock. */
+    /**
+     * Works like {@link #close}, for an update that a crash may have interrupted. The caller holds the folder's lock.
+     */
     static void recover(Path folder) {
         Path staged = folder.resolve(STAGED);
-        // The staged marker is written last, so with it the update is complete, whatever a damaged marker has said.
+        // The staged marker is written last, so if it exists the staged files are complete, even if the folder's own
+        // marker is damaged.
         boolean mayBeCommitted = FormatMarker.read(folder).isDamaged() && FormatMarker.knownKind(staged) != null;
         if (FormatMarker.isUpdating(folder) || mayBeCommitted) {
             try {
@@ -110,7 +117,7 @@ final class FolderUpdate implements AutoCloseable {
         }
     }
 
-    /** After a decryption, the old data key would still open earlier copies of the files. */
+    /** Deletes the old data key after a decryption, because it would still open earlier copies of the files. */
     private static void deleteUnusedKey(Path staged, Path folder) throws IOException {
         if (FormatMarker.knownKind(staged) != null && !FormatMarker.isEncrypted(staged)) {
             DataKeyFile.delete(folder);

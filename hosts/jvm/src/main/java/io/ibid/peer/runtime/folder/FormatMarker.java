@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is
- * touched. {@link MarkerText} is its content, and {@link MarkerRepair} rebuilds it. Releases 0.1.0 and 0.2.0 reject
- * every format but that of RocksDB, and quote it in their error.
+ * The file {@code ibid_format} that identifies the format and the database of a directory, so that a wrong directory is
+ * rejected before any file in it is touched. {@link MarkerText} is its content, and {@link MarkerRepair} rebuilds it.
+ * Releases 0.1.0 and 0.2.0 reject every format but that of RocksDB, and quote it in their error.
  */
 final class FormatMarker {
     private static final Logger LOG = Logs.of(FormatMarker.class);
@@ -24,7 +24,7 @@ final class FormatMarker {
     /** The marker's name while a {@link DatabaseDeletion} is in progress. A rename needs no free space. */
     private static final String DELETING_FILE = "ibid_deleting";
 
-    /** More than any marker takes. */
+    /** The most bytes that are read. No marker needs as many. */
     private static final int READ_BYTES = 1 << 10;
 
     private FormatMarker() {}
@@ -81,7 +81,7 @@ final class FormatMarker {
                         + "\" and \"" + MarkerText.SORTED_FILES + "\"; " + remedy);
     }
 
-    /** Null unless the marker is intact and names a store. */
+    /** Returns the kind of store; null unless the marker is intact and names one. */
     static @Nullable StoreKind knownKind(Path directory) {
         MarkerText text = read(directory);
         for (StoreKind kind : StoreKind.values()) {
@@ -96,17 +96,20 @@ final class FormatMarker {
         return read(directory).says(MarkerText.ENCRYPTED);
     }
 
-    /** Empty if the marker names no database. */
+    /** Returns the database id; empty if the marker names none. */
     static String databaseId(Path directory) {
         return read(directory).databaseId();
     }
 
-    /** Whether the directory has a marker or a store. */
+    /** Returns whether the directory has a marker or a store. */
     static boolean hasDatabase(Path directory) {
         return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve(DatabaseDirectory.STORE));
     }
 
-    /** An earlier release may have created a new database beside the marker of a deletion. */
+    /**
+     * Returns whether the database is being deleted. An earlier release may have created a new database beside the
+     * marker of a deletion.
+     */
     static boolean isDeleting(Path directory) {
         return Files.exists(directory.resolve(FILE))
                 ? read(directory).says(MarkerText.DELETING)
@@ -121,7 +124,7 @@ final class FormatMarker {
         write(directory, format(kind), databaseId);
     }
 
-    /** The {@link DataKeyFile} must be durable by now. */
+    /** Marks the directory as encrypted. The {@link DataKeyFile} must already be durable. */
     static void markEncrypted(Path directory, String databaseId) {
         write(directory, MarkerText.ENCRYPTED, databaseId);
     }
@@ -135,8 +138,8 @@ final class FormatMarker {
     }
 
     /**
-     * Adds the checksum to the intact marker of an earlier release, and removes that of a deletion which such a release
-     * has overtaken.
+     * Adds the checksum to the intact marker of an earlier release, and removes the marker of an interrupted deletion
+     * after which such a release has created a new database.
      */
     static void complete(Path directory) {
         try {

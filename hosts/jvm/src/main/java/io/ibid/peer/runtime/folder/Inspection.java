@@ -17,20 +17,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** The integrity check of a database that lies in a folder and is not open. */
+/** The integrity check of a closed database in a folder. */
 public final class Inspection {
     private static final Logger LOG = Logs.of(Inspection.class);
 
     private Inspection() {}
 
     /**
-     * Reads everything and changes nothing that a reader could see; the storage may replay its log and finish what a
-     * crash has interrupted, as any open does.
+     * Reads all data, and changes nothing that a reader could see. As at any opening, the storage may replay its
+     * journal and complete work that a crash has interrupted.
      *
-     * @return what is wrong, named; empty when nothing is
+     * @return the problems found; empty if there are none
      * @throws IbidException {@code store/persistence-directory-locked} while the database is open, {@code store/format}
-     *     for what this version cannot read, {@code store/corrupt} or {@code store/backend} when the storage itself
-     *     refuses its files
+     *     for a format that this version cannot read, {@code store/corrupt} or {@code store/backend} when the storage
+     *     itself rejects its files
      */
     public static List<Finding> run(DatabaseOptions options) {
         DatabaseDirectory directory = new DatabaseDirectory(options);

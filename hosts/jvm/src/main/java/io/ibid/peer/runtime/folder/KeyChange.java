@@ -48,15 +48,15 @@ public final class KeyChange {
     /**
      * Gives the folder a key, whether or not it has one.
      *
-     * @param options have the present key, if there is one
+     * @param options contain the current key, if there is one
      */
     public static Outcome encrypt(DatabaseOptions options, EncryptionKey key) {
         return locked(options, key, change -> change.encryptOrRotate(key));
     }
 
     /**
-     * As {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do not
-     * reveal.
+     * Works like {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do
+     * not reveal.
      */
     public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
         return locked(options, key, change -> {
@@ -90,7 +90,10 @@ public final class KeyChange {
         }
     }
 
-    /** Rebuilding a damaged marker needs the folder's key, which is the new one if the change is repeated. */
+    /**
+     * Locks the folder, with the new key if the old one does not fit. Rebuilding a damaged marker needs the folder's
+     * key, which is the new one if the change is repeated.
+     */
     private static DatabaseDirectory.Lock lock(DatabaseOptions options, @Nullable EncryptionKey newKey) {
         try {
             return DatabaseDirectory.lock(options);
@@ -151,7 +154,7 @@ public final class KeyChange {
         }
     }
 
-    /** Partial downloads are not copied; they start again. */
+    /** Copies the finished attachments. Partial downloads are not copied, and start again. */
     private static void copyAttachments(FolderBlobs from, Blobs to) {
         byte[] chunk = new byte[SealedBlobs.CHUNK_BYTES];
         for (String name : from.names()) {

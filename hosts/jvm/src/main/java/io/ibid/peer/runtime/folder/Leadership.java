@@ -5,21 +5,21 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 
 /**
- * One term as the leader of a replicated database: what the database is opened on in place of its folder's own store.
+ * One term as the leader of a replicated database. The database is opened on this in place of its folder's own store.
  * The provider holds the folder's lock. Thread-safe.
  */
 public interface Leadership {
 
     /**
-     * The storage whose {@code sync} waits for the log. Once the term has ended, {@code write} fails with
+     * Returns the storage whose {@code sync} waits for the log. Once the term has ended, {@code write} fails with
      * {@code cluster/unavailable}, and {@code sync} with {@code cluster/outcome-unknown}.
      */
     Storage storage();
 
-    /** Where the contents of attachments are kept, given the folder's own files. */
+    /** Returns the store of the attachments' blobs, given the folder's own files. */
     Blobs blobs(Blobs local);
 
-    /** The number of the next entry that this leader sends to the log. Does not block. */
+    /** Returns the number of the next entry that this leader sends to the log. Does not block. */
     long mark();
 
     /**
@@ -37,7 +37,8 @@ public interface Leadership {
     }
 
     /**
-     * To be called before a write begins, so that it is rejected while its outcome is still certain. Does not block.
+     * Checks that the leader can write. Call it before a write begins, so that the write is rejected while its outcome
+     * is still certain. Does not block.
      *
      * @throws IbidException {@code cluster/unavailable} if the term has ended, or the log has stopped responding
      */

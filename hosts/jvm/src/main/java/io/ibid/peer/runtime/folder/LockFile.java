@@ -11,19 +11,21 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exclusive lock of the system on a file, which ends with the process however it ends.
+ * An exclusive operating system lock on a file, which ends with the process however it ends.
  *
- * <p>POSIX also drops that lock when the process closes any descriptor of the file, as an app does that zips its open
- * folder. So the file names its {@link LockOwner} until it is closed, and a process that gets the system's lock still
- * stays out while that owner lives.
+ * <p>POSIX also drops that lock when the process closes any descriptor of the file, as happens when an app zips its
+ * open folder. So the file names its {@link LockOwner} until it is closed, and a process that gets the operating
+ * system's lock still stays out while that owner lives.
  *
  * @param content not a {@code FileChannel}, which an interrupt of the calling thread would close
- * @param isNamed whether the file names this process, which a full disk may prevent. Only the system's lock guards it
- *     then
+ * @param isNamed whether the file names this process, which a full disk may prevent. Only the operating system's lock
+ *     guards it then
  */
 record LockFile(Path path, RandomAccessFile content, FileLock lock, FileStamp stamp, boolean isNamed)
         implements AutoCloseable {
-    /** The one byte that is locked. It lies behind the text, because Windows lets nobody else read locked bytes. */
+    /**
+     * The one byte that is locked. It lies beyond the text, because Windows lets no other process read locked bytes.
+     */
     private static final long LOCKED_BYTE = 1L << 30;
 
     /**
@@ -63,7 +65,10 @@ record LockFile(Path path, RandomAccessFile content, FileLock lock, FileStamp st
         }
     }
 
-    /** Reading and deleting a database must need no free space. */
+    /**
+     * Writes this process's name into the file, and returns false on a full disk: reading and deleting a database must
+     * need no free space.
+     */
     private static boolean tryToName(RandomAccessFile content, Path path) {
         try {
             LockOwner.write(content, LockOwner.thisProcess(path));

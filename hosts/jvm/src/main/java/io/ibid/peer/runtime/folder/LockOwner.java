@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The process that a lock file names. A killed process leaves its name there, and a copy of an open folder has it too,
- * so the name alone keeps nobody out.
+ * so the name alone does not block another process.
  *
  * @param signature when the process started and which file it locked; empty where that is unknown
  */
 record LockOwner(long pid, String signature) {
     /**
-     * The text always has this length, because cutting a file off and writing it again costs a commit of the file
+     * The text always has this length, because truncating a file and writing it again costs a commit of the file
      * system's journal.
      */
     private static final int TEXT_BYTES = 256;
@@ -33,7 +33,7 @@ record LockOwner(long pid, String signature) {
         return new LockOwner(pid, signature(pid, file));
     }
 
-    /** Null when the file names nobody. */
+    /** Returns the owner, or null if the file names none. */
     static @Nullable LockOwner read(RandomAccessFile content) throws IOException {
         byte[] bytes = new byte[TEXT_BYTES];
         content.seek(0);
@@ -42,7 +42,10 @@ record LockOwner(long pid, String signature) {
         return text.matches() ? new LockOwner(Long.parseLong(text.group(1)), text.group(2)) : null;
     }
 
-    /** The first 32 bytes hold the process id alone: earlier versions read and overwrite no more than these. */
+    /**
+     * Writes the owner. The first 32 bytes hold only the process id, because earlier versions read and overwrite no
+     * more than these.
+     */
     static void write(RandomAccessFile content, @Nullable LockOwner owner) throws IOException {
         String text = owner == null ? "" : padded(Long.toString(owner.pid), 32) + owner.signature;
         content.seek(0);
@@ -54,8 +57,8 @@ record LockOwner(long pid, String signature) {
     }
 
     /**
-     * Whether this is another process that still uses the file. A dead process, a zombie, a reused id and a copied file
-     * all say no.
+     * Returns whether this is another process that still uses the file. That is false for a dead process, a zombie, a
+     * reused id and a copied file.
      */
     boolean stillHolds(Path file) throws IOException {
         if (isThisProcess()) {

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The logins in a file that its owner alone may read. */
+/** Stores the logins in a file that only its owner may read. */
 public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
     private static final Logger LOG = Logs.of(LoginFile.class);
 

@@ -25,7 +25,8 @@ final class MarkerRepair {
     private MarkerRepair() {}
 
     /**
-     * Does nothing to a folder that is not Ibid's, or that has a newer format. The caller holds the folder's lock.
+     * Rebuilds the marker if necessary. Does nothing to a folder that is not Ibid's, or that has a newer format. The
+     * caller holds the folder's lock.
      *
      * @throws IbidException if the options have another database id or key than the folder, which then stays as it is
      */
@@ -56,20 +57,21 @@ final class MarkerRepair {
     }
 
     /**
-     * Whether the files of a folder without an intact marker are those of this SDK. Ditto's own have the same folders,
-     * with other files.
+     * Returns whether the files of a folder without an intact marker are those of this SDK. Ditto's SDK uses the same
+     * folder names, with other files.
      */
     static boolean isIbids(Path folder) {
         if (kindOfStore(folder) != null
                 || Files.exists(folder.resolve(DatabaseDirectory.AUTH + "/" + DeviceKeyFiles.PUBLIC_FILE))) {
             return true;
         }
-        // A database that was never opened has little else than its marker. Node's has files of other names.
+        // A database that was never opened has little else than its marker. A database of the Node SDK has files with
+        // other names.
         return Files.exists(folder.resolve(FormatMarker.FILE))
                 && names(folder).stream().noneMatch(name -> name.matches("ditto_store|ibid_(pages|catalog-.)"));
     }
 
-    /** Null if the store has the files of neither kind, or of both. */
+    /** Returns the kind of store that the files indicate; null if they indicate neither kind, or both. */
     private static @Nullable StoreKind kindOfStore(Path folder) {
         List<String> names = names(folder.resolve(DatabaseDirectory.STORE));
         boolean isSorted = names.stream().anyMatch(name -> name.matches("manifest-[ab]|[0-9-]+\\.table"));
@@ -90,8 +92,8 @@ final class MarkerRepair {
     }
 
     /**
-     * A key file alone proves nothing: a creation that was killed leaves one. An intact marker yields only to both
-     * signs.
+     * Returns whether the folder is encrypted. A key file alone proves nothing, because a creation that was killed
+     * leaves one. An intact marker is overruled only if the key file and the device key's length both contradict it.
      */
     private static boolean isEncrypted(Path folder, MarkerText text) {
         boolean hasKeyFile = DataKeyFile.exists(folder);
@@ -102,7 +104,7 @@ final class MarkerRepair {
         return isSealed != null && isSealed == hasKeyFile ? isSealed : text.says(MarkerText.ENCRYPTED);
     }
 
-    /** The id of the database as its store has it; null if there is no store, or if it is damaged. */
+    /** Returns the database id that the store records; null if there is no store, or if it is damaged. */
     static @Nullable String owner(Path folder, DataCipher cipher) {
         StoreKind kind = kindOfStore(folder);
         if (kind == null || !kind.isAvailable() || (kind == StoreKind.ROCKSDB && cipher.encrypts())) {

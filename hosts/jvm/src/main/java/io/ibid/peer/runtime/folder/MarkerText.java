@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * What a {@link FormatMarker} holds: the format, the database id, and a checksum of these two lines. Releases up to
+ * The content of a {@link FormatMarker}: the format, the database id, and a checksum of these two lines. Releases up to
  * 0.3.0 neither write nor read the checksum. Without it, a flipped bit could pass for a newer format or for another
  * database.
  *
- * @param format of a damaged marker, whatever its first line has
+ * @param format the first line, even of a damaged marker
  * @param databaseId empty if the marker names none, or is damaged
  */
 record MarkerText(String format, String databaseId, Condition condition) {
@@ -19,7 +19,7 @@ record MarkerText(String format, String databaseId, Condition condition) {
         CHECKED,
         /** Well-formed, but without a checksum. */
         UNCHECKED,
-        /** Also a marker that is missing. */
+        /** Damaged or missing. */
         DAMAGED
     }
 
@@ -72,7 +72,7 @@ record MarkerText(String format, String databaseId, Condition condition) {
         if (KNOWN.stream().noneMatch(known -> known.startsWith(format) || differInOneCharacter(known, format))) {
             return true; // a format that this version does not know, and whose other lines it cannot judge
         }
-        // Another number may be a newer format, and only a checksum could tell that from damage.
+        // Another number may be a newer format, and only a checksum could distinguish that from damage.
         return hasNoChecksum
                 && KNOWN.stream().anyMatch(known -> withoutNumber(known).equals(withoutNumber(format)));
     }

@@ -6,7 +6,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import java.util.function.Supplier;
 
-/** A storage that refuses every write. */
+/** A storage that rejects every write. */
 record ReadOnlyStorage(Storage storage, Supplier<IbidException> refusal) implements Storage {
     @Override
     public Snapshot snapshot() {

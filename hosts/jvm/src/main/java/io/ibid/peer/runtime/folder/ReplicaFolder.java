@@ -32,8 +32,8 @@ public final class ReplicaFolder {
     static final String SET_ASIDE = "ibid_set_aside-";
     private static final String AUTH = "ditto_auth/";
     /**
-     * The keys that identify a database. The private key follows the public one, because it says that the pair is
-     * complete.
+     * The keys that identify a database. The private key follows the public one, because its presence means that the
+     * pair is complete.
      */
     public static final List<String> KEY_FILES =
             List.of(AUTH + DeviceKeyFiles.PUBLIC_FILE, AUTH + DeviceKeyFiles.PRIVATE_FILE, CertificateAuthority.FILE);
@@ -43,7 +43,7 @@ public final class ReplicaFolder {
 
     private ReplicaFolder() {}
 
-    /** Null if the folder is absent or belongs to no cluster. */
+    /** Returns the marker, or null if the folder is absent or belongs to no cluster. */
     public static @Nullable Marker marker(Path folder) {
         Path file = folder.resolve(MARKER);
         if (!Files.exists(file)) {
@@ -60,7 +60,7 @@ public final class ReplicaFolder {
         }
     }
 
-    /** Whether the folder holds a store that belongs to no cluster. */
+    /** Returns whether the folder holds a store that belongs to no cluster. */
     public static boolean isStandalone(Path folder) {
         return marker(folder) == null && DatabaseDirectory.hasStore(folder) && !FormatMarker.isDeleting(folder);
     }
@@ -85,7 +85,7 @@ public final class ReplicaFolder {
         return DirectoryLock.acquire(dataFolder)::closeAndDelete;
     }
 
-    /** The device key and the CA of a new database, by file name. */
+    /** Generates the device key and the CA of a new database, by file name. */
     public static Value.Struct newKeyFiles(String databaseId) {
         KeyPair pair = DeviceKey.generate();
         return Value.Struct.builder()
@@ -99,7 +99,7 @@ public final class ReplicaFolder {
                 .build();
     }
 
-    /** The device key and the CA of an existing database, by file name. Creates those that it lacks. */
+    /** Returns the device key and the CA of an existing database, by file name. Creates those that it lacks. */
     public static Value.Struct keyFiles(Path folder, String databaseId, DataCipher cipher) {
         DeviceKey.open(folder.resolve(AUTH), cipher, DeviceKey.IfLost.REFUSE);
         CertificateAuthority.open(folder, databaseId, cipher);
@@ -149,7 +149,7 @@ public final class ReplicaFolder {
                 DataCipher.NONE);
     }
 
-    /** Why the store was found to have writes that its log has lost; null if it never was. */
+    /** Returns why the store was found to have writes that its log has lost; null if it has not diverged. */
     public static @Nullable String divergence(Path folder, DataCipher cipher) {
         Path file = folder.resolve(DIVERGED);
         try {
@@ -161,12 +161,12 @@ public final class ReplicaFolder {
         }
     }
 
-    /** The note stays until the store is {@linkplain #setAside set aside}. */
+    /** Records that the store has diverged. The record stays until the store is {@linkplain #setAside set aside}. */
     public static void noteDivergence(Path folder, String reason, DataCipher cipher) {
         writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8), cipher);
     }
 
-    /** Stages the note, if there is one, under another cipher. */
+    /** Stages the record of a divergence, if there is one, under another cipher. */
     static void stageDivergence(Path folder, FolderUpdate update, DataCipher from, DataCipher to) throws IOException {
         String reason = divergence(folder, from);
         if (reason != null) {
@@ -209,8 +209,8 @@ public final class ReplicaFolder {
     }
 
     /**
-     * Deletes the replica of a dropped database. The marker goes last, so that the next start completes an interrupted
-     * deletion.
+     * Deletes the replica of a dropped database. The marker is deleted last, so that the next start completes an
+     * interrupted deletion.
      */
     public static void delete(Path folder, String databaseId) {
         DatabaseDeletion.delete(folder, databaseId);
@@ -220,7 +220,7 @@ public final class ReplicaFolder {
         } catch (IOException e) {
             throw failure("delete", folder.resolve(MARKER), e);
         }
-        // A folder with other files, or a mount point, stays.
+        // The folder stays if it has other files, or is a mount point.
         boolean unused = folder.toFile().delete();
     }
 

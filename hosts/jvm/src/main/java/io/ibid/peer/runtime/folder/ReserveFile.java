@@ -23,8 +23,8 @@ public final class ReserveFile implements AutoCloseable {
     private static final String FILE = "ibid_reserve";
 
     /**
-     * Enough to open a store and to evict a few hundred documents. On a disk with plenty of space the file has only
-     * this.
+     * The least size, which is enough to open a store and to evict a few hundred documents. On a disk with plenty of
+     * space the file is no larger.
      */
     private static final long BYTES_MIN = 512 << 10;
 
@@ -38,13 +38,16 @@ public final class ReserveFile implements AutoCloseable {
     private final boolean grows;
     private long heldBytes;
 
-    /** What the file had before it was emptied, and so may take back even if that leaves nothing free. */
+    /**
+     * The size that the file had before it was emptied. It may grow to this size again even if that leaves no space
+     * free.
+     */
     private long ownBytes;
 
     private long wantedBytes;
     private long measuredAtNs;
 
-    /** Whether a removal has got the space. The merges that follow it need the space too. */
+    /** Whether the space was lent to a removal. The merges that follow the removal need the space too. */
     private boolean isLent;
 
     /**
@@ -63,7 +66,9 @@ public final class ReserveFile implements AutoCloseable {
         }
     }
 
-    /** For a repair that precedes the opening. The caller holds the folder's lock. */
+    /**
+     * Empties the file if the disk is full, for a repair that precedes the opening. The caller holds the folder's lock.
+     */
     static void emptyIfDiskIsFull(Path folder) {
         if (FreeSpace.of(folder) < STEP_BYTES) {
             new ReserveFile(folder, false).empty();
@@ -81,7 +86,10 @@ public final class ReserveFile implements AutoCloseable {
         resize(0);
     }
 
-    /** Adjusts the file, and returns what the disk has free once the file is complete; negative if it cannot be. */
+    /**
+     * Adjusts the file's size, and returns the space that is free once the file has its full size; negative if the disk
+     * is too full for that.
+     */
     public synchronized long refill() {
         long freeBytes = FreeSpace.of(folder);
         if (wantedBytes == 0 || System.nanoTime() - measuredAtNs >= MEASURE_INTERVAL_NS) {
@@ -134,7 +142,7 @@ public final class ReserveFile implements AutoCloseable {
         ownBytes = Math.max(ownBytes, heldBytes);
     }
 
-    /** Takes back what it can. The store is closed by now. */
+    /** Refills the file as far as possible. The store is already closed. */
     @Override
     public synchronized void close() {
         isLent = false;

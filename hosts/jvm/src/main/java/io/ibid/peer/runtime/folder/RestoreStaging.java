@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The folder {@code .ibid_restore} of a data folder, in which a restore builds its databases. No database id has that
- * name, so nothing opens what a killed restore has left, and the next restore removes it.
+ * name, so the files of a killed restore are never opened, and the next restore removes them.
  *
  * <p>Several folders cannot be renamed atomically. So a marker first records that all are verified, and a restore of
  * the same backup that finds the marker only completes the renames. The first database, which lists a server's others,
@@ -37,13 +37,13 @@ public final class RestoreStaging implements AutoCloseable {
     private final byte[] backupId;
     private final List<String> databaseIds;
 
-    /** The innermost folder on the way to {@link #root} that was there before. */
+    /** The innermost folder on the path to {@link #root} that existed before the restore. */
     private final Path existing;
 
     private final DirectoryLock lock;
 
     /**
-     * @param backupId tells this backup from others
+     * @param backupId distinguishes this backup from others
      * @throws IbidException {@code store/persistence-directory-locked} while another restore into the folder runs
      */
     public RestoreStaging(Path dataFolder, String backupId, List<String> databaseIds) {
@@ -65,12 +65,12 @@ public final class RestoreStaging implements AutoCloseable {
         this.lock = DirectoryLock.acquire(root);
     }
 
-    /** Whether an interrupted restore of this backup has only its renames left to do. */
+    /** Returns whether an interrupted restore of this backup has only its renames left to do. */
     public boolean isVerified() throws IOException {
         return Files.exists(marker) && Arrays.equals(Files.readAllBytes(marker), backupId);
     }
 
-    /** Removes what an earlier restore has left, and makes sure that all names are free. */
+    /** Removes the files of an earlier restore, and makes sure that all names are free. */
     public void begin() throws IOException {
         Files.deleteIfExists(marker);
         FileTree.delete(databases);
@@ -83,12 +83,12 @@ public final class RestoreStaging implements AutoCloseable {
         return appFolder == null ? dataFolder.resolve(databaseId) : appFolder;
     }
 
-    /** Where to build a database. */
+    /** Returns the folder in which to build a database. */
     public Path folderOf(String databaseId) {
         return databases.resolve(databaseId);
     }
 
-    /** Gives the databases their names. */
+    /** Moves the databases to their final names. */
     public void publish() throws IOException {
         DurableFile.write(marker, backupId, false);
         for (String id : databaseIds.reversed()) {
@@ -101,7 +101,7 @@ public final class RestoreStaging implements AutoCloseable {
         Files.delete(marker);
     }
 
-    /** An empty folder counts as free. */
+    /** Checks that the target is absent or an empty folder. */
     private static void requireFree(Path target) throws IOException {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !isEmptyFolder(target)) {
             throw new IbidException(

@@ -24,10 +24,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Replaces the store of a damaged folder with a new one that holds what is whole. One use.
+ * Replaces the store of a damaged folder with a new one that holds its intact data. Used once.
  *
  * <p>Nothing is deleted: the old store moves to {@code ibid_damaged-N}, together with links to the attachment files.
- * The new store is built beside the old one and takes its place last, so a salvage that fails or is killed can be run
+ * The new store is built beside the old one and replaces it last, so a salvage that fails or is killed can be run
  * again.
  */
 public final class Salvage {
@@ -39,8 +39,8 @@ public final class Salvage {
     static final String WORK = "ibid_salvage";
 
     /**
-     * @param documents how many the new store has
-     * @param losses sentences about what was dropped; empty when only derived data was wrong
+     * @param documents the number of documents in the new store
+     * @param losses sentences about the data that was dropped; empty when only derived data was wrong
      * @param kept the directory with the damaged files
      */
     public record Outcome(long documents, List<String> losses, Path kept) {}
@@ -100,7 +100,7 @@ public final class Salvage {
         return new Outcome(outcome.documents(), losses, kept);
     }
 
-    /** A salvage that was killed between its two moves has left no store in place. This moves the old one back. */
+    /** Moves the old store back if a salvage was killed between its two moves, which leaves no store in place. */
     static void undoIfInterrupted(Path folder) throws IOException {
         if (!Files.exists(folder.resolve(STORE))
                 && Files.exists(folder.resolve(WORK).resolve(STORE))) {
@@ -131,7 +131,10 @@ public final class Salvage {
         return salvage.documents();
     }
 
-    /** The next opening deletes the files that the new store has lost track of. */
+    /**
+     * Keeps links to all attachment files, because the next opening deletes those that the new store no longer
+     * references.
+     */
     @AboveApi26("Android refuses hard links, so it gets copies")
     private void linkAttachments(Path to) throws IOException {
         Path attachments = folder.resolve(ATTACHMENTS);

@@ -19,8 +19,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Writes what a salvage reports into a directory: {@code report.txt}, and {@code rescued-N.jsonl} for each collection.
- * One thread.
+ * Writes the report of a salvage into a directory: {@code report.txt}, and {@code rescued-N.jsonl} for each collection.
+ * Confined to one thread.
  */
 final class SalvageFiles implements SalvageReport, Closeable {
     private final Path directory;
@@ -64,7 +64,7 @@ final class SalvageFiles implements SalvageReport, Closeable {
         }
     }
 
-    /** The first losses, and where the rest and the rescued documents are. */
+    /** Returns the first losses, and where the rest and the rescued documents are. */
     List<String> summary() {
         List<String> lines = new ArrayList<>(firstLosses);
         if (losses > firstLosses.size()) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and
- * opening a second store would double the time and memory of a start. Any thread.
+ * Disposable storage that is created at its first use. Most databases never stage more than fits in memory, and opening
+ * a second store would double the time and memory of a start. Thread-safe.
  */
 final class ScratchStorage implements Storage {
     private static final Logger LOG = Logs.of(ScratchStorage.class);
@@ -22,7 +22,7 @@ final class ScratchStorage implements Storage {
     private @Nullable Storage storage;
     private boolean closed;
 
-    /** Deletes what a killed process has left there. */
+    /** Creates the storage, and deletes any files that a killed process has left in the directory. */
     ScratchStorage(Path directory, StoreEngine engine) {
         this.engine = engine;
         this.directory = directory;

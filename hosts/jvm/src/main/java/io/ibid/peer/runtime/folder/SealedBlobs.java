@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Encrypted attachment files. The name is sealed too, because it is a hash of the content. Thread-safe.
  *
  * <p>A file is a header and one message for each chunk of 64 KiB. A chunk is bound to its number and to the file's id,
- * and the header binds that id to the name, which a new attachment has only at its end. A download knows its name from
- * the start, and uses a hash of it as the id.
+ * and the header binds that id to the name, which is known only once a new attachment is complete. A download knows its
+ * name from the start, and uses a hash of it as the id.
  */
 public final class SealedBlobs implements FolderBlobs {
-    /** That of a download, which writes whole chunks in any order. */
+    /** The chunk size of a download, which writes whole chunks in any order. */
     static final int CHUNK_BYTES = 64 << 10;
 
     private static final int ID_BYTES = 32;
@@ -113,7 +113,7 @@ public final class SealedBlobs implements FolderBlobs {
         return HEADER_BYTES + chunk * SLOT_BYTES;
     }
 
-    /** Returns no bytes at the end of the file. */
+    /** Reads and opens one message. Returns no bytes at the end of the file. */
     private byte[] readMessage(String name, Reading file, long position, int bytesMax, String context) {
         byte[] sealed = new byte[bytesMax];
         int count = file.read(position, sealed, 0, bytesMax);

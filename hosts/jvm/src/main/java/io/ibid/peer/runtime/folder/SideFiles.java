@@ -39,10 +39,10 @@ public record SideFiles(Path folder, DataCipher cipher) {
             Pattern.compile("device_key(\\.pub|\\.copy)?|logins|http_api_key|certificate_authority\\.pem"
                     + "|(neighbours|small_peer_info)\\.json|ibid.*\\.log(\\.gz)?|audit.*\\.jsonl");
 
-    /** What a killed process may have left. */
+    /** The names of temporary files that a killed process may have left. */
     private static final Pattern UNFINISHED = Pattern.compile(".*\\.new|archive\\.gz");
 
-    /** The cipher of one file of a folder. */
+    /** Returns the cipher of one file of a folder. */
     public static DataCipher cipherOf(Path file, DataCipher ofFolder) {
         return isSealed(file) ? ofFolder : DataCipher.NONE;
     }
@@ -108,7 +108,7 @@ public record SideFiles(Path folder, DataCipher cipher) {
         DurableDirectory.syncName(copy);
     }
 
-    /** The files whose seal is broken. */
+    /** Returns the files whose seal is broken. */
     List<Path> damaged() {
         List<Path> damaged = new ArrayList<>();
         if (!cipher.encrypts()) {

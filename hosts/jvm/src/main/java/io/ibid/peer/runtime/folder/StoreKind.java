@@ -12,17 +12,20 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The stores that a folder can have. A folder keeps the one with which it was created, until a {@link Conversion}. */
+/**
+ * The kinds of store that a folder can have. A folder keeps the one with which it was created, until a
+ * {@link Conversion}.
+ */
 public enum StoreKind {
     ROCKSDB("rocksdb"),
     SORTED_FILES("sorted-files");
 
-    /** Chooses the store of new folders, and wins over {@link #PROPERTY}. */
+    /** The environment variable that chooses the store of new folders. It overrides {@link #PROPERTY}. */
     public static final String VARIABLE = "IBID_STORE";
 
     public static final String PROPERTY = "ibid.store";
 
-    /** Null in a program without ibid-peer. */
+    /** The RocksDB engine; null in a program without ibid-peer. */
     private static final @Nullable StoreEngine ROCKS_ENGINE = loadRocksEngine();
 
     private final String label;
@@ -56,14 +59,14 @@ public enum StoreKind {
                 source + " names the unknown store \"" + name + "\": use " + ROCKSDB + " or " + SORTED_FILES);
     }
 
-    /** The store of a database's folder, which this process has locked. */
+    /** Returns the store of a database's folder, which this process has locked. */
     public static StoreKind of(Path folder) {
         return FormatMarker.kind(folder);
     }
 
     /**
-     * The store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if the
-     * program has it.
+     * Returns the store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if
+     * the program has it.
      */
     static StoreKind forNewFolder(DatabaseOptions options) {
         if (options.encryptionKey() != null) {
@@ -72,7 +75,7 @@ public enum StoreKind {
         return chosenOr(options, ROCKS_ENGINE == null ? SORTED_FILES : ROCKSDB);
     }
 
-    /** The user's choice for new folders, if there is one. */
+    /** Returns the user's choice for new folders, if there is one. */
     public static StoreKind chosenOr(DatabaseOptions options, StoreKind standard) {
         String variable = options.environment().getOrDefault(VARIABLE, "");
         if (!variable.isEmpty()) {
@@ -132,7 +135,7 @@ public enum StoreKind {
         };
     }
 
-    /** The name in files, options and messages. */
+    /** Returns the name in files, options and messages. */
     @Override
     public String toString() {
         return label;
