@@ -10,16 +10,16 @@ import java.util.List;
 /** One entry of an index. Immutable; its arrays must not be changed. */
 public final class Entry {
 
-    /** The document shows only what survived a concurrent DELETE. */
+    /** Flag: the document is a husk, which shows only the fields that survived a concurrent DELETE. */
     public static final int HUSK = 1;
 
-    /** Readers that declare nothing see other values; their entry is another one. */
+    /** Flag: statements without type definitions see other values, which have an entry of their own. */
     public static final int OTHER = 2;
 
-    /** On the way to a value stands something else than registers, so that not all statements see it. */
+    /** Flag: the path to a value crosses a type other than a register, so not all statements see the value. */
     public static final int TYPED = 4;
 
-    /** A value is longer than a key may be: only its beginning stands here. */
+    /** Flag: a value is too long for a key, and the key holds only its first bytes. */
     public static final int CUT = 8;
 
     private static final int ALL = 15;
@@ -31,7 +31,7 @@ public final class Entry {
     private final int cutAt;
     private final int[] ends;
 
-    /** @param ends of each value where its body ends, as far as that is known */
+    /** @param ends the offset in the key at which each value's body ends; empty if the offsets are unknown */
     Entry(EntryFormat format, byte[] key, byte[] value, int idAt, int cutAt, int[] ends) {
         this.format = format;
         this.key = key;
@@ -49,17 +49,17 @@ public final class Entry {
         return value;
     }
 
-    /** Which of {@link #HUSK}, {@link #OTHER}, {@link #TYPED} and {@link #CUT}. */
+    /** Returns the combination of {@link #HUSK}, {@link #OTHER}, {@link #TYPED} and {@link #CUT}. */
     public int flags() {
         return value.length == 0 ? 0 : value[0];
     }
 
-    /** Whether its flags are some that exist, and fit the key. */
+    /** Returns whether the entry has only known flags, and whether they agree with its key. */
     public boolean isSound() {
         return (flags() & ~ALL) == 0 && ((flags() & CUT) != 0) == (cutAt > 0);
     }
 
-    /** Where the id begins in the key. */
+    /** Returns the offset of the document id in the key. */
     public int idAt() {
         return idAt;
     }
@@ -71,30 +71,27 @@ public final class Entry {
         return id;
     }
 
-    /**
-     * What the keys of all entries begin with that agree with this one up to the first value that was cut off; all of
-     * these are.
-     */
+    /** Returns the key up to the end of its first truncated value. All entries with this prefix are truncated too. */
     public byte[] cutPrefix() {
         return Arrays.copyOf(key, cutAt);
     }
 
-    /** The values, exactly; not when one is cut off. */
+    /** Decodes the exact values. Must not be called if a value is truncated. */
     public List<Value> values() {
         return format.values(key, value.length == 0 ? value : Arrays.copyOfRange(value, 1, value.length));
     }
 
-    /** Whether {@link #value} can tell the value of a key by itself. */
+    /** Returns whether {@link #value(int)} can decode the value of that index key without the others. */
     public boolean isPlain(int i) {
         return value.length <= 1 && i < ends.length && cutAt == 0 && !format.isDescending(i);
     }
 
-    /** One of {@link #values} that {@link #isPlain}, without decoding the others. */
+    /** Decodes one value for which {@link #isPlain} is true, without decoding the others. */
     public Value value(int i) {
         return OrderedTuple.value(key, i == 0 ? format.prefix().length : ends[i - 1], ends[i]);
     }
 
-    /** Whether it is the entry of the same place with the same value. */
+    /** Returns whether the other entry has the same key and the same value. */
     public boolean isIdenticalTo(Entry other) {
         return Arrays.equals(key, other.key) && Arrays.equals(value, other.value);
     }

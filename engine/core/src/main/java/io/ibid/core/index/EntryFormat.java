@@ -12,20 +12,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How the entries of one index look (docs/internals/storage.md). Immutable.
+ * The format of one index's entries (docs/internals/storage.md). Immutable.
  *
- * <p>A key is the table, the number of the index, the bodies of the values, the id. Most values are empty; else they
- * are flags ({@link Entry}) and what tells {@code 1} from {@code 1.0}.
+ * <p>A key consists of the table, the index number, the bodies of the values and the document id. An entry's value is
+ * usually empty. Otherwise it holds the flags of {@link Entry}, and the suffix that distinguishes {@code 1} from
+ * {@code 1.0}.
  */
 public final class EntryFormat {
 
     /** The first byte of all keys. */
     public static final byte TABLE = 'X';
 
-    /** Stands where no value begins with it, behind all of them. */
+    /** The first byte after the prefix in a loose document's entry. It is greater than the first byte of any value. */
     private static final int LOOSE = 0xff;
 
-    /** The ends of the values of entries that are not asked for them. */
+    /** Stands for the values' end offsets in an entry whose values are never decoded. */
     static final int[] UNKNOWN = {};
 
     private final IndexShape shape;
@@ -41,12 +42,12 @@ public final class EntryFormat {
         }
     }
 
-    /** What all keys of an index begin with. */
+    /** Returns the prefix of all keys of an index. */
     public static byte[] prefix(int number) {
         return new ByteWriter(8).u8(TABLE).varint(number).toByteArray();
     }
 
-    /** The number of the index that a key belongs to. */
+    /** Returns the number of the index that a key belongs to. */
     public static int number(byte[] key) {
         return new ByteReader(key, 1, key.length).varint(Integer.MAX_VALUE);
     }
@@ -55,7 +56,7 @@ public final class EntryFormat {
         return shape;
     }
 
-    /** The number of keys. */
+    /** Returns the number of index keys. */
     public int size() {
         return descending.length;
     }
@@ -68,17 +69,19 @@ public final class EntryFormat {
         return prefix;
     }
 
-    /** The least stored key that no entry of the index is less than. */
+    /** Returns the inclusive lower bound of the index's stored keys. */
     public byte[] first() {
         return prefix.clone();
     }
 
-    /** The keys that may belong to a span. */
+    /** Returns the range of keys that may belong to a span. */
     public SpanRange range(Span span) {
         return SpanRange.of(prefix, shape, span);
     }
 
-    /** What sorts like the entry that a document with these values has, whatever their length. */
+    /**
+     * Returns the untruncated key of a document with these values. Such keys sort exactly, however long the values are.
+     */
     public byte[] wholeKey(List<Value> values, DocumentId id) {
         ByteWriter out = new ByteWriter(64).bytes(prefix);
         OrderedTupleWriter tuple = OrderedTupleWriter.whole(out);
@@ -88,7 +91,7 @@ public final class EntryFormat {
         return out.bytes(id.orderedKey()).toByteArray();
     }
 
-    // ---- documents that are looked at in every scan by statements that declare types
+    // ---- loose documents, which a statement that declares types must read in every scan
 
     static byte[] loose(byte[] prefix) {
         byte[] key = Arrays.copyOf(prefix, prefix.length + 1);
@@ -96,12 +99,12 @@ public final class EntryFormat {
         return key;
     }
 
-    /** What the keys begin with of the entries that name loose documents: the last ones of the index. */
+    /** Returns the prefix of the entries of loose documents, which are the last entries of the index. */
     public byte[] loose() {
         return loose(prefix);
     }
 
-    /** The entry that names a loose document. */
+    /** Returns the entry of a loose document. */
     public Entry loose(DocumentId id) {
         byte[] key = new ByteWriter(prefix.length + 1 + id.orderedKey().length)
                 .bytes(prefix)
@@ -128,7 +131,7 @@ public final class EntryFormat {
         return new Entry(this, key, value, at, cutAt, ends);
     }
 
-    /** Begins an entry. */
+    /** Returns a writer for one new entry. */
     public EntryWriter writer() {
         return new EntryWriter(this);
     }

@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one entry, key by key. */
+/** Builds one index entry, one index key after the other. */
 public final class EntryWriter {
 
     private final EntryFormat format;
@@ -20,17 +20,17 @@ public final class EntryWriter {
         out.bytes(format.prefix());
     }
 
-    /** The value of the next key; null is MISSING. */
+    /** Appends the value of the next index key; null means MISSING. */
     public void add(@Nullable View value) {
         tuple.append(value, format.isDescending(keys++));
     }
 
-    /** The value of the next key. */
+    /** Appends the value of the next index key. */
     public void add(Value value) {
         tuple.append(value, format.isDescending(keys++));
     }
 
-    /** The entry of a document with these values. */
+    /** Returns the entry of the document with the appended values. */
     public Entry finish(DocumentId id, int flags) {
         int idAt = out.size();
         byte[] key = out.bytes(id.orderedKey()).toByteArray();

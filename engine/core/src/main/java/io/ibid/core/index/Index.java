@@ -33,31 +33,32 @@ public final class Index {
         this(number, shape, state, new EntryFormat(number, shape));
     }
 
-    /** How far it has come. */
+    /** The index's stage in its life cycle. */
     public sealed interface State {}
 
     /** All visible documents have their entries. */
     public record Ready() implements State {}
 
     /**
-     * The documents up to one have their entries, the others none; writes of documents leave it so.
+     * The index is being built. The documents up to a position have their entries, and the later ones have none. Writes
+     * of documents keep this invariant.
      *
-     * @param behind the {@link DocumentId#orderedKey} of the last document that has; empty: none has
-     * @param passed how many visible documents that were, when they were passed
+     * @param behind the {@link DocumentId#orderedKey} of the last indexed document; empty if none is indexed
+     * @param passed the number of visible documents that the build has passed so far
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Building(byte[] behind, long passed) implements State {
         static final Building START = new Building(new byte[0], 0);
     }
 
-    /** Nobody may use it any more; what is left of its entries is being removed. */
+    /** The index may no longer be used, and its remaining entries are being removed. */
     public record Dropped() implements State {}
 
     Index with(State next) {
         return new Index(number, shape, next, format);
     }
 
-    /** Its entries begin with it; never given twice in a store. */
+    /** Returns the number with which the index's keys begin. A store never reuses a number. */
     public int number() {
         return number;
     }
@@ -70,7 +71,6 @@ public final class Index {
         return state;
     }
 
-    /** How its entries look. */
     public EntryFormat format() {
         return format;
     }
@@ -83,7 +83,7 @@ public final class Index {
         return state instanceof Dropped;
     }
 
-    /** Whether the document, when it is visible, has entries. */
+    /** Returns whether the index covers this document, so that a visible version of it has entries. */
     public boolean reaches(DocumentId id) {
         return switch (state) {
             case Ready ready -> true;
@@ -92,7 +92,7 @@ public final class Index {
         };
     }
 
-    /** As it stands in the metadata. */
+    /** Encodes the index's definition and state for the store's metadata. */
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128)
                 .text(shape.collection())
@@ -112,7 +112,7 @@ public final class Index {
         return out.toByteArray();
     }
 
-    /** @throws MalformedException when the bytes are none of {@link #encode} */
+    /** @throws MalformedException if the bytes are not a result of {@link #encode} */
     public static Index decode(int number, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         String collection = in.text();

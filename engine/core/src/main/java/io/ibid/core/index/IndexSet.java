@@ -10,10 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The indexes that a store has at one moment. Immutable: a change gives another set. */
+/** The indexes that a store has at one moment. Immutable: each change returns a new set. */
 public final class IndexSet {
 
-    /** No index, and never one before. */
+    /** The set of a store that has never had an index. */
     public static final IndexSet NONE = new IndexSet(new TreeMap<>(), 0, new Finished(List.of()));
 
     private final TreeMap<Integer, Index> byNumber;
@@ -38,9 +38,9 @@ public final class IndexSet {
     }
 
     /**
-     * The set of these indexes.
+     * Returns the set of these indexes.
      *
-     * @param lastNumber the greatest number that was ever given
+     * @param lastNumber the greatest index number ever assigned
      */
     public static IndexSet of(Collection<Index> indexes, int lastNumber) {
         TreeMap<Integer, Index> byNumber = new TreeMap<>();
@@ -48,7 +48,7 @@ public final class IndexSet {
         return new IndexSet(byNumber, lastNumber, NONE.finished);
     }
 
-    /** All of them, dropped ones as well, by number. */
+    /** Returns all indexes, including dropped ones, ordered by number. */
     public List<Index> all() {
         return List.copyOf(byNumber.values());
     }
@@ -57,17 +57,17 @@ public final class IndexSet {
         return byNumber.isEmpty();
     }
 
-    /** The greatest number that was ever given to an index. */
+    /** Returns the greatest index number ever assigned. */
     public int lastNumber() {
         return lastNumber;
     }
 
-    /** Those that writes to a collection have to keep in step, finished or not. */
+    /** Returns the indexes that writes to a collection must maintain, whether they are finished or not. */
     public List<Index> of(String collection) {
         return kept.isEmpty() ? List.of() : kept.getOrDefault(collection, List.of());
     }
 
-    /** What statements may use. */
+    /** Returns the finished indexes, which statements may use. */
     public IndexCatalogue catalogue() {
         return finished;
     }
@@ -76,7 +76,7 @@ public final class IndexSet {
         return byNumber.get(number);
     }
 
-    /** The index of a name that is not dropped, finished or not. */
+    /** Returns the index of that name, finished or not, or null if it does not exist or is dropped. */
     public @Nullable Index find(String collection, String name) {
         for (Index index : of(collection)) {
             if (index.shape().name().equals(name)) {
@@ -86,7 +86,7 @@ public final class IndexSet {
         return null;
     }
 
-    /** The finished index that statements know by this shape. */
+    /** Returns the finished index that has this shape. */
     public Index finished(IndexShape shape) {
         Index index = find(shape.collection(), shape.name());
         if (index == null || !index.isReady() || !index.shape().equals(shape)) {
@@ -95,12 +95,12 @@ public final class IndexSet {
         return index;
     }
 
-    /** With a new index, which has the next number and no entries. */
+    /** Returns the set with a new index, which has the next number and no entries. */
     public IndexSet created(IndexShape shape) {
         return put(new Index(lastNumber + 1, shape, Index.Building.START));
     }
 
-    /** With an index in another state. */
+    /** Returns the set with one index in another state. */
     public IndexSet moved(int number, Index.State state) {
         Index index = byNumber.get(number);
         if (index == null) {
@@ -115,14 +115,14 @@ public final class IndexSet {
         return new IndexSet(next, Math.max(lastNumber, index.number()), finished);
     }
 
-    /** Without an index, of which nothing is left. */
+    /** Returns the set without an index whose entries have all been removed. */
     public IndexSet without(int number) {
         TreeMap<Integer, Index> next = new TreeMap<>(byNumber);
         next.remove(number);
         return new IndexSet(next, lastNumber, finished);
     }
 
-    /** The finished indexes; the same instance in all sets with the same ones. */
+    /** The finished indexes. Successive sets share one instance for as long as their finished indexes are the same. */
     private static final class Finished implements IndexCatalogue {
         private final List<IndexShape> all;
         private final SortedMap<String, List<IndexShape>> byCollection = new TreeMap<>();

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A span of an index as a range of bytes. Immutable.
  *
- * <p>Entries with a long value have keys that were cut off, so there are two ranges: the stored keys that may belong to
- * the span, and the whole keys (an {@link OrderedTupleWriter#whole} tuple and the id behind it) that do.
+ * <p>The key of an entry with a long value is truncated, so there are two ranges. The range of stored keys covers every
+ * entry that may belong to the span. The range of whole keys (an {@link OrderedTupleWriter#whole} tuple followed by the
+ * id) covers exactly those that do.
  */
 public final class SpanRange {
 
@@ -29,7 +30,7 @@ public final class SpanRange {
         this.wholeTo = wholeTo;
     }
 
-    /** @param prefix what all keys of the index begin with */
+    /** @param prefix the prefix of all keys of the index */
     static SpanRange of(byte[] prefix, IndexShape shape, Span span) {
         int equal = span.equal().size();
         List<IndexShape.Key> keys = shape.keys();
@@ -48,7 +49,7 @@ public final class SpanRange {
             wholeFrom = key(prefix, keys, span.equal(), first.value(), false);
             boolean isCut = from.length < wholeFrom.length;
             wholeFrom = first.included() ? wholeFrom : after(wholeFrom);
-            // Behind what a long value begins with there may be greater ones.
+            // Greater values may share the truncated bound's prefix, so that prefix stays in the range.
             from = first.included() || isCut ? from : wholeFrom;
         }
         byte[] to = end(prefix, base);
@@ -76,12 +77,15 @@ public final class SpanRange {
         return out.toByteArray();
     }
 
-    /** Behind the entries of all values stand those that name loose documents, see {@link EntryFormat#loose}. */
+    /**
+     * Returns the end of the keys that begin with the base. It excludes the entries of {@link EntryFormat#loose}
+     * documents.
+     */
     private static byte[] end(byte[] prefix, byte[] base) {
         return base.length == prefix.length ? EntryFormat.loose(prefix) : after(base);
     }
 
-    /** The least key that is greater than all that begin with this one. */
+    /** Returns the least key that is greater than all keys with this prefix. */
     private static byte[] after(byte[] key) {
         byte[] end = key.clone();
         int last = end.length - 1;
@@ -91,22 +95,22 @@ public final class SpanRange {
         return Arrays.copyOf(end, last + 1);
     }
 
-    /** @param key of an entry in the range that has no cut value */
+    /** @param key the key of an entry in the range that has no truncated value */
     public SpanRange startingAt(byte[] key) {
         return new SpanRange(key, to, key, wholeTo);
     }
 
-    /** @param key of an entry in the range that has no cut value */
+    /** @param key the key of an entry in the range that has no truncated value */
     public SpanRange endingBefore(byte[] key) {
         return new SpanRange(from, key, wholeFrom, key);
     }
 
-    /** The least stored key that may be in it. */
+    /** Returns the inclusive lower bound of the stored keys. */
     public byte[] from() {
         return from;
     }
 
-    /** The least stored key behind it. */
+    /** Returns the exclusive upper bound of the stored keys. */
     public byte[] to() {
         return to;
     }
@@ -115,17 +119,17 @@ public final class SpanRange {
         return Arrays.compareUnsigned(wholeFrom, wholeTo) >= 0;
     }
 
-    /** Whether a whole key is in it. */
+    /** Returns whether an untruncated key is in the range. */
     public boolean contains(byte[] wholeKey) {
         return Arrays.compareUnsigned(wholeFrom, wholeKey) <= 0 && Arrays.compareUnsigned(wholeKey, wholeTo) < 0;
     }
 
-    /** The least whole key in it. */
+    /** Returns the inclusive lower bound of the untruncated keys. */
     public byte[] wholeFrom() {
         return wholeFrom;
     }
 
-    /** The least whole key behind it. */
+    /** Returns the exclusive upper bound of the untruncated keys. */
     public byte[] wholeTo() {
         return wholeTo;
     }

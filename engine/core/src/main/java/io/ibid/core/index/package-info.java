@@ -1,14 +1,15 @@
 /**
- * Secondary indexes, as far as they are about values and bytes: what an index is, which of a store's indexes are
- * finished, how an entry and a span of entries look as keys.
+ * The definitions and byte formats of secondary indexes: an index and its state, a store's set of indexes, and the keys
+ * of entries and of spans.
  *
- * <p>An index has one entry per visible document: the values of its keys, in their order, and behind them the id. So an
- * equality is a prefix, a range is a range of bytes, and scanning the entries gives the documents sorted. A document of
- * which a field has variants of several types has an entry for each of them, because strict and declaring statements
- * see others than the one that is shown; its entries are marked, and who reads them looks at the document again.
+ * <p>An index has one entry per visible document: the values of the index keys, in their order, followed by the
+ * document id. So an equality is a prefix, a range of values is a range of bytes, and a scan returns the documents
+ * sorted. If a field has variants of several types, the document has an entry for each variant, because statements in
+ * strict mode or with type definitions may see a variant other than the visible one. Such entries are flagged, and a
+ * reader checks them against the document.
  *
- * <p>Who keeps the entries in step with the documents, and reads them, is {@code store}; who builds a new index piece
- * by piece, is {@code database}. Imports {@code query}, {@code value}, {@code storage}, {@code env}.
+ * <p>The package {@code store} maintains and reads the entries, and {@code database} builds a new index in batches.
+ * Imports {@code query}, {@code value}, {@code storage}, {@code env}.
  */
 @NullMarked
 package io.ibid.core.index;

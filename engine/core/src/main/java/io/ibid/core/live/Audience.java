@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Those who look at the changes of one collection. Confinement: loop. */
+/** The watchers of one collection's changes. Loop only. */
 final class Audience {
 
-    /** Those that read documents in the same way, so that a document is read once for all of them. */
+    /** The watchers with the same typing, for which a document is read only once. */
     private record Group(Typing typing, Set<Witness> witnesses, PredicateIndex<Witness> index) {}
 
     private final List<Group> groups = new ArrayList<>();
@@ -65,12 +65,12 @@ final class Audience {
         return groups.isEmpty() && untestable.isEmpty();
     }
 
-    /** The ways in which documents are read here. */
+    /** Returns the typings with which the watchers read documents. */
     List<Typing> typings() {
         return typings;
     }
 
-    /** How many tests a document may take. */
+    /** Returns the number of testable watchers, which bounds the tests of one document. */
     int size() {
         int size = 0;
         for (Group group : groups) {
@@ -79,7 +79,7 @@ final class Audience {
         return size;
     }
 
-    /** Shows those for whom every change counts. */
+    /** Visits the watchers that cannot test documents, and so are affected by every change. */
     void forEachUntestable(Consumer<Witness> action) {
         new ArrayList<>(untestable).forEach(action);
     }
@@ -91,10 +91,10 @@ final class Audience {
     }
 
     /**
-     * Shows those for whom a document, read in this way, may have counted before or may count after; some of them
-     * twice.
+     * Visits the watchers of this typing whose criteria the document meets before or after its change. A watcher may be
+     * visited twice.
      *
-     * @return how many were shown
+     * @return the number of visits
      */
     int find(Typing typing, @Nullable Row before, @Nullable Row after, Consumer<Witness> found) {
         Group group = group(typing);

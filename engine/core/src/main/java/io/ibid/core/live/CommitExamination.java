@@ -16,17 +16,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the changed documents of one commit to the queries that they may concern.
+ * Passes the changed documents of one commit to the live queries that they may affect.
  *
- * <p>A small commit is examined at once, on the loop. The documents of a large one are read off the loop, a slice at a
- * time, and the loop only tests them, a bounded number of tests between two other tasks. When a commit has so many
- * documents that running the queries again is less work than testing them, it is skipped: then all queries over its
- * collections are concerned.
+ * <p>A small commit is examined at once, on the loop. The documents of a large commit are read off the loop, one slice
+ * at a time, and the loop only tests them, with a bounded number of tests in each task. If a commit has so many
+ * documents that running the queries again is cheaper than testing them, the examination is skipped, and all queries on
+ * the commit's collections count as affected.
  *
- * <p>Confinement: loop, but for {@link Slice#read}.
+ * <p>Loop only, except for {@link Slice#read}.
  */
 final class CommitExamination {
-    /** Testing a document takes as long as running a query takes for so many: it is looked up twice, by its key. */
+    /** Testing one document, with its two lookups by key, takes as long as scanning this many documents in a query. */
     private static final long SCANNED_PER_TEST = 4;
 
     private final LiveQueries queries;
@@ -64,7 +64,7 @@ final class CommitExamination {
         return collections;
     }
 
-    /** Holds the commit's snapshots from now on, until {@link #close}. */
+    /** Pins the commit's snapshots until {@link #close}. */
     void keep() {
         before.pin();
         after.pin();
@@ -79,7 +79,7 @@ final class CommitExamination {
         return closed;
     }
 
-    /** The examination is over, or given up. The snapshots are released when no slice is being read from them. */
+    /** Ends or abandons the examination. The snapshots are released as soon as no slice is being read from them. */
     void close() {
         closed = true;
         release();
@@ -93,7 +93,7 @@ final class CommitExamination {
         }
     }
 
-    /** Takes all queries over the collections to be concerned, and examines nothing more. */
+    /** Marks all queries on the commit's collections as affected, and examines no further documents. */
     void skip() {
         if (!skipped) {
             skipped = true;
@@ -106,7 +106,7 @@ final class CommitExamination {
         }
     }
 
-    /** Examines documents here and now, as many as are good for the loop. False: there are more. */
+    /** Examines as many documents as fit into one task of the loop. Returns false if documents remain. */
     boolean examineHere() {
         int tests = 0;
         for (int i = 0;
@@ -138,7 +138,7 @@ final class CommitExamination {
                 after.find(key.collection(), key.id(), typing));
     }
 
-    /** Gives the number of tests. */
+    /** Returns the number of tests. */
     private int examine(DocumentKey key, Typing typing, @Nullable Row before, @Nullable Row after) {
         Audience audience = queries.audience(key.collection());
         if (audience == null) {
@@ -148,7 +148,7 @@ final class CommitExamination {
         return audience.find(typing, before, after, witness -> witness.examine(commit, stamp, key.id(), before, after));
     }
 
-    /** The next documents, to be read off the loop. */
+    /** Returns the next slice of documents, which the caller reads off the loop. */
     Slice nextSlice() {
         if (documentsMax < 0) {
             documentsMax = documentsMax();
@@ -157,7 +157,7 @@ final class CommitExamination {
         return new Slice();
     }
 
-    /** How many documents may be examined before running the queries would have been less work. */
+    /** Returns the number of documents beyond which running the queries again is cheaper than examining. */
     private long documentsMax() {
         long scanned = 0;
         for (String collection : collections) {
@@ -169,7 +169,7 @@ final class CommitExamination {
         return scanned / SCANNED_PER_TEST;
     }
 
-    /** The slice that was being read is there. */
+    /** Records that reading the slice has ended. */
     void returned() {
         reading = false;
         if (closed) {
@@ -177,7 +177,7 @@ final class CommitExamination {
         }
     }
 
-    /** Some documents of the commit, as the queries that were there when the slice was made read them. */
+    /** Some documents of the commit, read with the typings that were in use when the slice was created. */
     final class Slice {
         private record Images(
                 DocumentKey key,
@@ -198,7 +198,7 @@ final class CommitExamination {
             }
         }
 
-        /** Reads the documents. Any thread, while nobody else has the examination. */
+        /** Reads the documents. Runs on any thread, while no other thread uses the examination. */
         void read() {
             long bytes = 0;
             for (int i = 0; touched.hasNext() && !isFull(i, bytes); i++) {
@@ -219,7 +219,7 @@ final class CommitExamination {
                     || QueryThreshold.EXAMINED_SLICE_BYTES.isReachedBy(bytes);
         }
 
-        /** Shows the documents to the queries, as many as are good for the loop. False: there are more. */
+        /** Tests as many documents as fit into one task of the loop. Returns false if documents remain. */
         boolean examine() {
             int tests = 0;
             while (next < images.size() && !skipped) {

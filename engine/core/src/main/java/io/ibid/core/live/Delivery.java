@@ -3,22 +3,23 @@ package io.ibid.core.live;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Whether a listener waits for news. It hears of one thing at a time, and of what happened meanwhile when it is ready
- * again, as one piece of news. Any thread, without locks: that a listener is ready shall not cost the loop anything.
+ * Tracks whether a listener is ready for a notification. A listener has one notification at a time. All changes that
+ * happen meanwhile are coalesced into one further notification when it is ready again. Thread-safe and lock-free, so
+ * that a listener which becomes ready costs the loop nothing.
  */
 final class Delivery {
     private enum State {
-        /** The listener waits. */
+        /** The listener is ready for a notification. */
         WAITING,
-        /** It was told and is not ready again. */
+        /** The listener has been notified, and is not ready again. */
         TOLD,
-        /** Likewise, and there is something newer. */
+        /** The listener has been notified and is not ready again, and a newer result exists. */
         OVERTAKEN
     }
 
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
-    /** There is news. True: tell the listener, now. */
+    /** Records a new result. Returns true if the caller must notify the listener now. */
     boolean offer() {
         while (true) {
             if (state.compareAndSet(State.WAITING, State.TOLD)) {
@@ -30,14 +31,14 @@ final class Delivery {
         }
     }
 
-    /** The listener is about to look: what was offered until now, it will see. */
+    /** Records that the listener is about to fetch the result, so it will see all results offered so far. */
     void begin() {
         state.compareAndSet(State.OVERTAKEN, State.TOLD);
     }
 
     /**
-     * The listener is ready. True: there is something newer, tell it again, now. Has no effect when it is ready
-     * already.
+     * Records that the listener is ready. Returns true if a newer result exists, so that the caller must notify the
+     * listener again now. Has no effect if the listener is already ready.
      */
     boolean ready() {
         while (true) {

@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares each result of a query with the one before it, which it keeps. Confinement: one thread at a time.
+ * Compares each result of a query with the previous one, which it keeps. One thread at a time.
  *
- * <p>Rows are told apart by their {@code _id}. A row without one, as a projection or an aggregate may have it, is its
- * whole content: it is inserted and deleted, but never updated. Rows that two results share as objects or as bytes are
- * not decoded, so that a change of one row in a large result costs little more than scanning over it.
+ * <p>Rows are identified by their {@code _id}. A row without one, as from a projection or an aggregate, is identified
+ * by its whole value, so it can be inserted and deleted but never updated. Rows that two results share as objects or as
+ * bytes are not decoded, so a change of one row in a large result costs little more than a pass over the result.
  */
 public final class Differ {
     private List<ResultRow> previous = List.of();
 
-    /** What has changed since the last call; at the first call everything is inserted. */
+    /** Returns the changes since the last call. At the first call, all rows are insertions. */
     public Difference difference(List<ResultRow> rows) {
         List<ResultRow> old = previous;
         previous = List.copyOf(rows);
         return between(old, previous);
     }
 
-    /** How the new rows differ from the old ones. */
+    /** Returns how the new rows differ from the old ones. */
     static Difference between(List<ResultRow> old, List<ResultRow> rows) {
         int start = 0;
         int shorter = Math.min(old.size(), rows.size());
@@ -53,7 +53,7 @@ public final class Differ {
         return first != null && second != null && first.isStoredLike(second);
     }
 
-    /** One comparison of what is left between equal beginnings and ends. */
+    /** One comparison of the rows that remain between the common prefix and the common suffix. */
     private static final class Comparison {
         private static final int NONE = -1;
 
@@ -65,7 +65,7 @@ public final class Differ {
         private final Map<Value, Deque<Integer>> oldPlaces = new LinkedHashMap<>();
         private final List<Integer> insertions = new ArrayList<>();
         private final List<Integer> updates = new ArrayList<>();
-        /** Rows of both lists in the order of the new one: their places in the new list, and in the old one. */
+        /** The rows that are in both lists, in the new order: their positions in the new list, and in the old one. */
         private final List<Integer> keptPlaces = new ArrayList<>();
 
         private final List<Integer> keptFrom = new ArrayList<>();
@@ -113,7 +113,7 @@ public final class Differ {
             return id instanceof Value.Missing ? row.value() : id;
         }
 
-        /** All kept rows but a longest sequence of those whose order is the old one. */
+        /** Returns the kept rows as moves, except for a longest sequence of rows that are still in their old order. */
         private List<Difference.Move> moves() {
             boolean[] stays = longestRise();
             List<Difference.Move> moves = new ArrayList<>();
@@ -125,7 +125,9 @@ public final class Differ {
             return moves;
         }
 
-        /** Marks a longest rising subsequence of the old places, found by patience sorting in {@code n log n}. */
+        /**
+         * Marks a longest increasing subsequence of the old positions, found by patience sorting in {@code n log n}.
+         */
         private boolean[] longestRise() {
             int size = keptFrom.size();
             int[] lastOfLength = new int[size];

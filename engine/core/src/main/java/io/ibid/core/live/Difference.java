@@ -3,21 +3,19 @@ package io.ibid.core.live;
 import java.util.List;
 
 /**
- * How a result differs from an earlier one. A row is the same row as long as it has the same {@code _id}.
+ * How a result differs from an earlier one. Rows are identified by their {@code _id}.
  *
- * <p>To make the new list out of the old one: take out what is deleted and what moves away; then, in ascending order,
- * put what is inserted and what moves in at its place in the new list, and replace what is updated. As few rows as
- * possible are moves: a row that is merely pushed along by others is none.
+ * <p>To turn the old list into the new one, first remove the deleted and the moved rows. Then, in ascending order,
+ * insert the inserted and the moved rows at their new positions, and replace the updated ones. As few rows as possible
+ * are moves: a row that is merely shifted by others is not a move.
  *
- * @param insertions places in the new list, ascending
- * @param deletions places in the old list, ascending
- * @param updates places in the new list of rows with another content than before, ascending; a row that moved may be
- *     among them
- * @param moves in the order of their places in the new list
+ * @param insertions positions in the new list, ascending
+ * @param deletions positions in the old list, ascending
+ * @param updates positions in the new list of the rows whose value has changed, ascending; may include moved rows
+ * @param moves ordered by their positions in the new list
  */
 public record Difference(List<Integer> insertions, List<Integer> deletions, List<Integer> updates, List<Move> moves) {
 
-    /** No difference. */
     public static final Difference NONE = new Difference(List.of(), List.of(), List.of(), List.of());
 
     public Difference {
@@ -28,10 +26,10 @@ public record Difference(List<Integer> insertions, List<Integer> deletions, List
     }
 
     /**
-     * A row that is in another order with the rest than before.
+     * A row whose order relative to the other rows has changed.
      *
-     * @param from its place in the old list
-     * @param to its place in the new list
+     * @param from its position in the old list
+     * @param to its position in the new list
      */
     public record Move(int from, int to) {}
 }

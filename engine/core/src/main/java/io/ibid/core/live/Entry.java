@@ -11,15 +11,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One document's row in a result that is kept. Immutable; ties the row to no snapshot.
+ * One document's row in a cached result. Immutable, and holds no snapshot.
  *
- * @param keys what ORDER BY sorts by
- * @param place {@link LiveReading#place}, which mostly tells the order without a look at the keys
- * @param bytes roughly what it takes
+ * @param keys the values of the ORDER BY keys
+ * @param place the result of {@link LiveReading#place}, which usually decides the order without comparing the keys
+ * @param bytes an estimate of the entry's heap size
  */
 record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long bytes) {
 
-    /** Objects around the row, and the nodes of the tree and the map that lead to it. */
+    /** The size of the objects around the row, and of the nodes of the tree and the map that refer to it. */
     private static final int OVERHEAD_BYTES = 240;
 
     static Entry of(DocumentId id, Row document, LiveReading reading) {
@@ -29,8 +29,8 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long by
     }
 
     /**
-     * Whether it says the same as another one. A whole document that was written again counts as another, whatever it
-     * says.
+     * Returns whether the other entry has the same row. A whole document that was rewritten always counts as different,
+     * whatever its values are.
      */
     boolean saysTheSame(Entry other) {
         return row.document() == null
@@ -38,7 +38,7 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long by
                 && row.value().equals(other.row.value());
     }
 
-    /** The order of the result: by the keys, each in its direction, then by the id. */
+    /** Returns the order of the result: by the keys, each in its direction, and then by the id. */
     static Comparator<Entry> order(LiveSelect select) {
         return (a, b) -> {
             if (a.place != b.place) {

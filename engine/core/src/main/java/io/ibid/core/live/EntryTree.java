@@ -5,12 +5,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent (immutable, structure-sharing) list of entries in order, in which the place of an entry is found in
- * {@code log n} steps.
+ * A persistent (immutable, structure-sharing) sorted list of entries, which finds an entry's position in {@code log n}
+ * steps.
  *
- * <p>A change makes a new tree and shares all but the path to it with the old one, so what is given to a listener is
- * one reference that nobody changes any more, however long it is looked at. Weight-balanced after Adams, with the
- * parameters (3, 2) that Hirai and Yamamoto proved sufficient.
+ * <p>A change creates a new tree that shares all nodes with the old one except those on the changed path. So a listener
+ * receives one reference to a tree that never changes, however long the listener keeps it. The tree is weight-balanced
+ * after Adams, with the parameters (3, 2) that Hirai and Yamamoto proved sufficient.
  */
 final class EntryTree {
     private static final int BALANCE = 3;
@@ -19,10 +19,10 @@ final class EntryTree {
     private EntryTree() {}
 
     /**
-     * An entry with those before and behind it.
+     * An entry with the subtrees of the entries before and after it.
      *
-     * @param place the entry's, here so that a search mostly need not follow the references to entries, keys, values
-     *     and strings, which lie all over the memory
+     * @param place a copy of the entry's field, so that a search rarely has to follow references to entries, keys and
+     *     values, which are scattered over the heap
      */
     record Node(
             Entry entry,
@@ -41,7 +41,7 @@ final class EntryTree {
                 : order.compare(entry, node.entry);
     }
 
-    /** The tree with one more entry; there must be no other in its place. */
+    /** Returns the tree with one more entry. The tree must not hold an entry that compares as equal. */
     static Node add(@Nullable Node node, Entry entry, Comparator<Entry> order) {
         if (node == null) {
             return new Node(entry, entry.place(), 1, null, null);
@@ -55,7 +55,7 @@ final class EntryTree {
                 : balanced(node, node.left, add(node.right, entry, order));
     }
 
-    /** The tree with this entry instead of the one in its place, which must be there. */
+    /** Returns the tree with this entry in place of the one that compares as equal, which must exist. */
     static Node replace(@Nullable Node node, Entry entry, Comparator<Entry> order) {
         if (node == null) {
             throw new AssertionError("no such entry: " + entry.id());
@@ -69,7 +69,7 @@ final class EntryTree {
                 : new Node(node.entry, node.place, node.size, node.left, replace(node.right, entry, order));
     }
 
-    /** The tree without the entry, which must be there. */
+    /** Returns the tree without the entry, which must exist. */
     static @Nullable Node remove(@Nullable Node node, Entry entry, Comparator<Entry> order) {
         if (node == null) {
             throw new AssertionError("no such entry: " + entry.id());
@@ -115,7 +115,7 @@ final class EntryTree {
         return at;
     }
 
-    /** How many entries come before this one, which need not be there. */
+    /** Returns the number of entries before this one, which need not be in the tree. */
     static int rank(@Nullable Node root, Entry entry, Comparator<Entry> order) {
         int rank = 0;
         Node node = root;
@@ -130,7 +130,7 @@ final class EntryTree {
         return rank;
     }
 
-    /** The entry so many places behind the first one; there must be one. */
+    /** Returns the entry at an index, which must be within the tree's size. */
     static Entry at(Node root, int index) {
         Node node = root;
         int rest = index;
@@ -148,7 +148,7 @@ final class EntryTree {
         }
     }
 
-    /** Shows the entries from one place to another, in order. */
+    /** Visits the entries from one index (inclusive) to another (exclusive), in order. */
     static void forEach(@Nullable Node node, long from, long to, Consumer<Entry> action) {
         if (node == null || from >= to) {
             return;
@@ -169,7 +169,7 @@ final class EntryTree {
         return new Node(entry.entry, entry.place, size(left) + size(right) + 1, left, right);
     }
 
-    /** The entry of {@code middle} between two trees. */
+    /** Returns a balanced tree with the entry of {@code middle} between two subtrees. */
     private static Node balanced(Node middle, @Nullable Node left, @Nullable Node right) {
         int lefts = size(left) + 1;
         int rights = size(right) + 1;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at one collection for a live query that joins it with others. */
+/** Watches one collection for a live query that joins it with others. */
 final class JoinedCollection implements Witness {
     private final LiveQuery join;
     private final LiveTerm term;

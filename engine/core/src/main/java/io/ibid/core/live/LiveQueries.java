@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All live queries of one database. Confinement: loop. */
+/** All live queries of one database. Loop only. */
 public final class LiveQueries {
     private final TreeMap<String, Audience> audiences = new TreeMap<>();
     private final Set<LiveQuery> ofSystemCollections = new LinkedHashSet<>();
@@ -37,11 +37,11 @@ public final class LiveQueries {
     private volatile boolean stopped;
 
     /**
-     * @param published gives the newest published snapshot, acquired
-     * @param reading how documents are looked at; asked for each commit and each load
-     * @param systemRefreshMs how often observers of {@code system:} collections are called, changed or not; asked each
-     *     time
-     * @param memory what kept results and their loads draw on
+     * @param published acquires the newest published snapshot
+     * @param reading supplies the settings for reading documents; called for each commit and each load
+     * @param systemRefreshMs supplies the interval at which observers of {@code system:} collections are called, even
+     *     without a change
+     * @param memory the account for cached results and their loads
      */
     public LiveQueries(
             Timers timers,
@@ -58,7 +58,7 @@ public final class LiveQueries {
         this.systemRefreshMs = systemRefreshMs;
     }
 
-    /** Registers an observer; its first call comes soon. */
+    /** Registers an observer. Its listener is notified as soon as the first result is available. */
     public LiveQuery observe(LiveSelect select, LiveQuery.Listener listener) {
         LiveQuery query = new LiveQuery(this, select, listener);
         query.witnesses().forEach((collection, witnesses) -> {
@@ -87,8 +87,8 @@ public final class LiveQueries {
     }
 
     /**
-     * Told of each commit once it is published, in commit order. All queries have examined one commit before they see
-     * the next, and tell their listeners when they have seen all of it.
+     * Receives each commit once it is published, in commit order. All queries examine one commit before any sees the
+     * next, and notify their listeners only when they have seen the whole commit.
      */
     public void onCommit(Commit commit) {
         if (stopped || !concernsAny(commit)) {
@@ -109,7 +109,7 @@ public final class LiveQueries {
         }
     }
 
-    /** Documents are looked at in another way from now on: every result may be another one. */
+    /** Marks every query as affected, because the settings for reading documents have changed. */
     public void readingChanged() {
         for (Audience audience : audiences.values()) {
             audience.forEachUntestable(witness -> witness.skip(Long.MAX_VALUE));
@@ -124,7 +124,7 @@ public final class LiveQueries {
         return !audiences.isEmpty() && commit.collections().stream().anyMatch(audiences::containsKey);
     }
 
-    /** Reads the next documents of a commit off the loop, and examines them here. */
+    /** Reads the next documents of a commit off the loop, and then examines them on the loop. */
     private void examineBeside(CommitExamination examination) {
         CommitExamination.Slice slice = examination.nextSlice();
         offload.run(slice::read, failure -> {
@@ -161,7 +161,7 @@ public final class LiveQueries {
         }
     }
 
-    /** Too many commits wait: every query over their collections is taken to be concerned. */
+    /** Skips all waiting commits because there are too many, so every query on their collections counts as affected. */
     private void giveUp() {
         for (CommitExamination examination : examinations) {
             examination.skip();
@@ -199,12 +199,12 @@ public final class LiveQueries {
         concerned.add(query);
     }
 
-    /** The newest commit that every query has seen to its end. */
+    /** Returns the newest commit that every query has examined completely. */
     long examinedCommit() {
         return examinedCommit;
     }
 
-    /** Whether a commit after that one is being examined. */
+    /** Returns whether a commit later than the given one is being examined. */
     boolean isBehind(long commit) {
         CommitExamination current = examinations.peek();
         return current != null && current.commitId() > commit;
@@ -230,7 +230,7 @@ public final class LiveQueries {
         return stopped;
     }
 
-    /** Any thread. The database closes: what is being loaded ends soon, and nothing begins any more. */
+    /** Stops because the database is closing: running loads end soon, and no new work begins. Any thread. */
     public void stop() {
         stopped = true;
     }

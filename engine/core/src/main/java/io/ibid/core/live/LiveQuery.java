@@ -18,22 +18,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * One observed SELECT.
  *
- * <p>It has two sides. The loop tests documents, keeps the result up to date and puts it where it can be fetched; this
- * side is confined to the loop. The listener's side fetches the newest result and says when it can take the next:
- * {@link #begin}, {@link #ready} and {@link #isClosed} may be called by any thread, so that a delivery costs the loop
- * nothing.
+ * <p>It has two sides. The loop's side tests documents, keeps the result up to date and publishes it. The listener's
+ * side fetches the newest result, and signals when it can accept the next. Any thread may call the listener's methods
+ * {@link #begin}, {@link #ready} and {@link #isClosed}, so a delivery costs the loop nothing.
  */
 public final class LiveQuery {
 
-    /** Delivers, off the loop. */
+    /** Delivers the query's results, off the loop. */
     public interface Listener {
         /**
-         * There is a newer result: fetch it with {@link LiveQuery#begin}, deliver, then call {@link LiveQuery#ready}.
-         * Any thread; must not block.
+         * Reports a newer result. The listener must fetch it with {@link LiveQuery#begin}, deliver it, and then call
+         * {@link LiveQuery#ready}. Runs on any thread, and must not block.
          */
         void changed(LiveQuery query);
 
-        /** Call {@link LiveQuery#resume} on the loop. Any thread; must not block. */
+        /** Asks the listener to call {@link LiveQuery#resume} on the loop. Runs on any thread, and must not block. */
         void resume(LiveQuery query);
     }
 
@@ -41,11 +40,11 @@ public final class LiveQuery {
     private enum Mode {
         /** The query is run for each delivery. */
         RUN,
-        /** A window will be loaded, out of a snapshot that is newer than anything examined so far. */
+        /** A window is waiting to be loaded, from a snapshot that is newer than every commit examined so far. */
         QUEUED,
         /** A window is being loaded. */
         LOADING,
-        /** Out of the window. */
+        /** The result comes from the loaded window. */
         KEPT,
         /** The window is exhausted, and no other is loaded until the listener is ready. */
         PARKED
@@ -59,9 +58,9 @@ public final class LiveQuery {
     private volatile boolean parked;
     private volatile boolean closed;
 
-    // The loop's.
+    // Tests documents on the loop; null if the query is not testable.
     private final @Nullable LiveReading reading;
-    /** Who looks at which of its collections for it. */
+    /** The query's watchers, by collection. */
     private final SortedMap<String, List<Witness>> witnesses = new TreeMap<>();
 
     private Mode mode = Mode.RUN;
@@ -71,7 +70,7 @@ public final class LiveQuery {
     private long missedBytes;
     private boolean missedTooMuch;
     private int loadsInVain;
-    /** Commits up to this one are in what was loaded. */
+    /** The newest commit that the loaded window includes. */
     private long since;
 
     private long lastStamp;
@@ -105,14 +104,14 @@ public final class LiveQuery {
     /**
      * Begins a delivery.
      *
-     * @return the newest result; null: run the query on the newest published snapshot
+     * @return the newest result, or null if the listener must run the query on the newest published snapshot
      */
     public @Nullable LiveResult begin() {
         delivery.begin();
         return newest;
     }
 
-    /** The listener has delivered and can take the next result. Harmless when called again. */
+    /** Signals that the listener has delivered a result and can accept the next. Idempotent. */
     public void ready() {
         if (delivery.ready()) {
             listener.changed(this);
@@ -127,7 +126,7 @@ public final class LiveQuery {
 
     // ---- the loop's side
 
-    /** Nothing is delivered from now on, but a delivery that has begun may end. Idempotent. */
+    /** Stops further deliveries, though one that has begun may finish. Idempotent. */
     public void close() {
         if (!closed) {
             closed = true;
@@ -137,7 +136,7 @@ public final class LiveQuery {
         }
     }
 
-    /** The listener is ready again: see {@link Listener#resume}. */
+    /** Loads the window of a parked query, because its listener is ready again. See {@link Listener#resume}. */
     public void resume() {
         if (parked && !closed) {
             parked = false;
@@ -145,7 +144,7 @@ public final class LiveQuery {
         }
     }
 
-    /** Begins its life: the first result is delivered as soon as there is one. */
+    /** Starts the query. The first result is delivered as soon as it is available. */
     void start() {
         if (select.isRowWise()) {
             load();
@@ -159,7 +158,7 @@ public final class LiveQuery {
         queries.requestLoad(this);
     }
 
-    /** A window is loaded now out of the snapshot behind that commit. */
+    /** Records that a window is being loaded from the snapshot of this commit. */
     void beginLoad(long commit) {
         mode = Mode.LOADING;
         since = commit;
@@ -167,7 +166,7 @@ public final class LiveQuery {
         missedTooMuch = false;
     }
 
-    /** @param loaded null when it failed, or is too large to be kept */
+    /** @param loaded null if the load has failed, or if the result is too large to be cached */
     void loaded(@Nullable Window loaded) {
         if (closed) {
             return;
@@ -189,7 +188,8 @@ public final class LiveQuery {
         mode = Mode.KEPT;
         checkShare(loaded);
         if (queries.isBehind(since)) {
-            // What it has missed ends in the middle of a commit.
+            // The changes buffered during the load end in the middle of a commit, so the listener must wait for its
+            // end.
             concern();
         } else {
             tell();
@@ -197,9 +197,9 @@ public final class LiveQuery {
     }
 
     /**
-     * A document that may concern the query was changed by a commit.
+     * Examines a changed document that may affect the query.
      *
-     * @param stamp another one for each change: the index may find a query twice
+     * @param stamp identifies the change, because the predicate index may find a query twice
      */
     void examine(long commit, long stamp, DocumentId id, @Nullable Row before, @Nullable Row after) {
         if (commit <= since || stamp == lastStamp || closed) {
@@ -279,7 +279,7 @@ public final class LiveQuery {
         return entry == null ? window.remove(id) : window.put(entry);
     }
 
-    /** A commit was not examined document by document: anything may have changed. */
+    /** Handles a commit that was not examined document by document, and so may have changed any row. */
     void skip(long commit) {
         if (commit <= since || closed) {
             return;
@@ -292,7 +292,7 @@ public final class LiveQuery {
         }
     }
 
-    /** Loads another window, but not for a listener that does not look: it would only have to be loaded again. */
+    /** Loads a new window once the listener is ready. A window loaded for a busy listener might need loading again. */
     private void reload() {
         dropWindow();
         mode = Mode.PARKED;
@@ -302,7 +302,7 @@ public final class LiveQuery {
         }
     }
 
-    /** Gives up keeping the result. */
+    /** Stops caching the result, so that the query runs for each delivery. */
     private void run() {
         dropWindow();
         clearMissed();
@@ -315,7 +315,7 @@ public final class LiveQuery {
         window = null;
     }
 
-    /** Accounts for the window; gives it up when it is too large. */
+    /** Charges the window's size to the memory account, and drops the window if it is too large. */
     private void checkShare(Window kept) {
         if (!QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(kept.bytes())
                 && queries.memory().tryReserve(kept.bytes() - share)) {
@@ -325,7 +325,7 @@ public final class LiveQuery {
         }
     }
 
-    /** The result may be another one; the listener is told when the commit has been examined to its end. */
+    /** Records that the result may have changed. The listener is notified when the whole commit has been examined. */
     private void concern() {
         if (!concerned) {
             concerned = true;
@@ -340,7 +340,8 @@ public final class LiveQuery {
     }
 
     /**
-     * Tells the listener, now or when it is ready. Not while a commit is examined of which the window has seen a part.
+     * Notifies the listener, now or when it is ready. Must not be called while the window has seen only part of a
+     * commit.
      */
     void tell() {
         concerned = false;

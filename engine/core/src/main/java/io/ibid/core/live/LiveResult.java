@@ -17,14 +17,14 @@ public final class LiveResult {
         this.end = end;
     }
 
-    /** The commit behind which the query has these rows. */
+    /** Returns the commit as of which the query has these rows. */
     public long commitId() {
         return commitId;
     }
 
     /**
-     * The rows, in order; the list does not change. A row that no commit has touched is the same object as in earlier
-     * results.
+     * Returns the rows in order, as an immutable list. A row that no commit has touched is the same object as in
+     * earlier results.
      */
     public List<ResultRow> rows() {
         EntryTree.Node tree = version.tree();

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * A part of a tree of entries as a list of their rows. A list on a screen shows a few rows of many, so nothing is
- * copied before a reader asks for all of them. Immutable.
+ * A range of a tree of entries, as a list of their rows. A screen shows only a few rows of many, so nothing is copied
+ * until a reader iterates over all of them. Immutable.
  */
 final class LiveRows extends AbstractList<ResultRow> implements RandomAccess {
     private final EntryTree.Node tree;
     private final int from;
     private final int to;
 
-    /** @param to behind {@code from}, and at most the size of the tree */
+    /** @param to greater than {@code from}, and at most the size of the tree */
     LiveRows(EntryTree.Node tree, int from, int to) {
         this.tree = tree;
         this.from = from;

@@ -11,8 +11,8 @@ import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
- * Loads windows off the loop, a few at a time, so that a thousand new observers leave capacity for other work there.
- * Confinement: loop.
+ * Loads windows off the loop, a few at a time, so that a thousand new observers leave workers free for other tasks.
+ * Loop only.
  */
 final class Loads {
     private final Deque<LiveQuery> waiting = new ArrayDeque<>();
@@ -55,13 +55,15 @@ final class Loads {
                     snapshot.close();
                     running--;
                     limits.releaseAll();
-                    // A failed load is one that was not done: running the query reports the cause.
+                    // After a failed load, the query runs for each delivery, which reports the cause.
                     query.loaded(failure == null ? loaded[0] : null);
                     startNext();
                 });
     }
 
-    /** Ends with the observer or the database, and draws on the memory of observers. */
+    /**
+     * The limits of a load: it is cancelled when the observer or the database closes, and uses the observers' memory.
+     */
     private final class LoadLimits implements Limits {
         private final LiveQuery query;
         private long memoryBytes;
@@ -99,7 +101,7 @@ final class Loads {
             release(memoryBytes);
         }
 
-        /** No query that is loaded reads the clock. */
+        /** Returns 0, because a query that reads the clock is never loaded. */
         @Override
         public long nowMs() {
             return 0;

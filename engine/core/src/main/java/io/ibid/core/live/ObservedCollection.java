@@ -7,7 +7,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the collection of a live query that reads no other, or at one of which nothing can be said. */
+/** Watches the only collection of a live query, or a collection whose documents the query cannot test. */
 record ObservedCollection(LiveQuery query) implements Witness {
 
     @Override

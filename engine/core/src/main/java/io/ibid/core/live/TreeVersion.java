@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a window at one moment: a tree, or an earlier moment and what has changed since.
+ * The rows of a window at one moment: either a tree, or an earlier version with the changes since.
  *
- * <p>The tree is made by whoever looks at it first, which mostly is the thread that delivers: so the loop, and with it
- * those who write, only note which rows have changed, and of moments at which nobody looks no tree is made at all. What
- * may be noted without a tree is bounded ({@link #isFarBehind}), for a listener may be slow.
+ * <p>The first thread that reads the tree builds it, and that is usually the delivering thread. So the loop, and with
+ * it the writers, only record which rows have changed, and no tree is built for a version that is never read. A
+ * listener may be slow, so the changes recorded without a tree are bounded ({@link #isFarBehind}).
  *
- * <p>Immutable in what it says; any thread. Two threads may make the same tree, which is harmless: the nodes are
- * immutable, and each finds one of the two.
+ * <p>Logically immutable, and thread-safe. Two threads may build the same tree, which is harmless, because the nodes
+ * are immutable and either tree is correct.
  */
 final class TreeVersion {
     private final Comparator<Entry> order;
@@ -24,12 +24,12 @@ final class TreeVersion {
     private final long bytesBehind;
     private EntryTree.@Nullable Node tree;
     /**
-     * Null as soon as there is the tree, so that earlier moments are not kept. Written behind the tree, read in front
-     * of it.
+     * The previous version, or null once the tree is built, so that earlier versions can be collected. It is written
+     * after the tree, and read before it.
      */
     private volatile @Nullable TreeVersion before;
 
-    /** A row that took the place of another one; null: there is none. */
+    /** The replacement of one row by another. The old row is null for an insertion, and the new one for a removal. */
     record Change(@Nullable Entry old, @Nullable Entry now) {
         private EntryTree.@Nullable Node in(EntryTree.@Nullable Node tree, Comparator<Entry> order) {
             if (old != null && now != null && order.compare(old, now) == 0) {
@@ -44,7 +44,7 @@ final class TreeVersion {
         }
     }
 
-    /** A tree that there is. */
+    /** Creates a version from a tree that is already built. */
     TreeVersion(EntryTree.@Nullable Node tree, Comparator<Entry> order) {
         this.order = order;
         this.tree = tree;
@@ -53,7 +53,7 @@ final class TreeVersion {
         bytesBehind = 0;
     }
 
-    /** An earlier moment with some changes, which must not change any more. */
+    /** Creates a version from an earlier one and a list of changes, which the caller must not modify afterwards. */
     TreeVersion(TreeVersion before, List<Change> changes) {
         this.order = before.order;
         this.before = before;
@@ -63,7 +63,7 @@ final class TreeVersion {
         bytesBehind = changes.stream().mapToLong(Change::bytes).sum() + (made ? 0 : before.bytesBehind);
     }
 
-    /** Whether the tree should be made now, though nobody looks. */
+    /** Returns whether so many changes are pending that the tree should be built now, even without a reader. */
     boolean isFarBehind() {
         return QueryThreshold.OBSERVER_DEFERRED_CHANGES.isExceededBy(changesBehind)
                 || QueryThreshold.OBSERVER_DEFERRED_BYTES.isExceededBy(bytesBehind);

@@ -17,36 +17,38 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one query as of one commit, kept up to date by single changes: all of them, or with a LIMIT the first
- * ones and some more.
+ * The cached rows of one query as of one commit, kept up to date change by change. The window holds all rows or, with a
+ * LIMIT, the first ones and some spare rows.
  *
- * <p>Of a query with a LIMIT the window holds every row up to {@code bound}; what lies behind it is unknown. So a row
- * that comes in front of the bound is taken in and one behind it is left out, and both are right without a look at the
- * store. Each row that leaves makes the window smaller. The rows beyond the limit are a stock for that; when it is used
- * up, the window is exhausted and has to be loaded again. The stock is as large as the result, so that a query is run
- * at most once in as many changes as it has rows.
+ * <p>With a LIMIT, the window holds every row up to {@code bound}, and later rows are unknown. So a changed row before
+ * the bound is inserted and one after it is ignored, and neither needs a read of the store. Each row that leaves
+ * shrinks the window. The spare rows beyond the limit replace such rows. When they are used up, the window is exhausted
+ * and must be loaded again. There are at least as many spare rows as result rows, so a query of n rows runs at most
+ * once in n changes.
  *
- * <p>Confinement: one thread at a time; the trees it gives out are free of it.
+ * <p>One thread at a time. The trees that the window returns may be read by any thread.
  */
 final class Window {
     private final Comparator<Entry> order;
     private final long offset;
-    /** Where the result ends; not before the offset. */
+    /** The exclusive end position of the result; at least the offset. */
     private final long end;
 
     private final long capacity;
     private final Map<DocumentId, Entry> byId = new LinkedHashMap<>();
-    /** Whether every row is in the result, so that nobody has to know here which place it has in it. */
+    /**
+     * Whether the query has neither OFFSET nor LIMIT, so that the window need not know the position of a changed row.
+     */
     private final boolean whole;
 
-    /** Of a whole result as it was told last; what has changed since is in {@link #changes}. */
+    /** For a whole result, its last published version. The later changes are in {@link #changes}. */
     private TreeVersion version;
 
     private List<TreeVersion.Change> changes = new ArrayList<>();
 
-    /** Of any other result. */
+    /** The rows of a result with OFFSET or LIMIT. */
     private EntryTree.@Nullable Node tree;
-    /** The last place up to which everything is known; null: to the end. */
+    /** The last entry up to which all rows are known; null if all rows are known. */
     private @Nullable Entry bound;
 
     private long bytes;
@@ -69,9 +71,10 @@ final class Window {
     }
 
     /**
-     * Fills a window out of a snapshot. Blocks: not on the loop. The caller releases what is reserved from the limits.
+     * Loads a window from a snapshot. Blocks, so it must not run on the loop. The caller releases the memory that is
+     * reserved from the limits.
      *
-     * @return null when it would take more bytes than it may
+     * @return null if the window would exceed its memory limit
      */
     static @Nullable Window load(LiveSelect select, Source source, Limits limits) {
         Window window = new Window(select);
@@ -101,12 +104,12 @@ final class Window {
         return bytes;
     }
 
-    /** Whether rows of the result may be unknown. */
+    /** Returns whether the window may lack rows of the result. */
     boolean isExhausted() {
         return bound != null && EntryTree.size(tree) < end;
     }
 
-    /** Where the result is in {@link #tree}. */
+    /** Returns the position in {@link #tree} at which the result starts. */
     long offset() {
         return offset;
     }
@@ -115,7 +118,7 @@ final class Window {
         return end;
     }
 
-    /** The rows as they are now. */
+    /** Returns the current rows. */
     TreeVersion version() {
         if (!whole) {
             return new TreeVersion(tree, order);
@@ -131,9 +134,9 @@ final class Window {
     }
 
     /**
-     * Takes a document's new row in, in the place of its old one.
+     * Inserts a document's new row, and removes its old one.
      *
-     * @return whether the result is another one now
+     * @return whether the result has changed
      */
     boolean put(Entry entry) {
         Entry old = byId.get(entry.id());
@@ -165,7 +168,7 @@ final class Window {
         return true;
     }
 
-    /** In the same place. */
+    /** Replaces an entry by one that has the same position. */
     private boolean replace(Entry old, Entry entry) {
         if (old.saysTheSame(entry)) {
             return false;
@@ -182,16 +185,17 @@ final class Window {
     }
 
     /**
-     * Whether a move between two places changes what is between offset and end; equal places: a change at that place.
+     * Returns whether a move between two positions changes the rows from offset to end. Equal positions mean an update
+     * at that position.
      */
     private boolean isSeen(long rank, long oldRank) {
         return Math.max(rank, oldRank) >= offset && Math.min(rank, oldRank) < end;
     }
 
     /**
-     * Takes a document's row out, if it is there.
+     * Removes a document's row, if the window has one.
      *
-     * @return whether the result is another one now
+     * @return whether the result has changed
      */
     boolean remove(DocumentId id) {
         if (whole) {

@@ -7,24 +7,27 @@ import io.ibid.core.value.DocumentId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the changes of one collection for a live query. Confinement: loop. */
+/** Watches the changes of one collection for a live query. Loop only. */
 interface Witness {
 
-    /** How it reads documents; null: it cannot tell anything of them, so every change counts. */
+    /**
+     * Returns the typing with which the watcher reads documents, or null if it cannot test them, so that every change
+     * affects it.
+     */
     @Nullable
     Typing typing();
 
-    /** The criteria of which a document meets one at least that counts; null when there are none. */
+    /** Returns criteria of which every relevant document meets at least one, or null if there are none. */
     @Nullable
     List<Criterion> criteria();
 
     /**
-     * A document that may count was changed by a commit.
+     * Examines a changed document that may be relevant.
      *
-     * @param stamp another one for each change: the index may find a witness twice
+     * @param stamp identifies the change, because the predicate index may find a watcher twice
      */
     void examine(long commit, long stamp, DocumentId id, @Nullable Row before, @Nullable Row after);
 
-    /** A commit was not examined document by document: anything may have changed. */
+    /** Handles a commit that was not examined document by document, and so may have changed any document. */
     void skip(long commit);
 }

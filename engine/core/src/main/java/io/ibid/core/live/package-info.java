@@ -1,11 +1,13 @@
 /**
- * Live queries: which commit concerns which observer, and when an observer is told.
+ * Live queries: finds the observers that a commit affects, and decides when each is notified.
  *
- * <p>An observer's cost per commit is that of testing the changed documents. An index on the predicates of all queries
- * finds those that a document may concern. Where each document gives one row, the result is kept and only its row is
- * changed; other queries run again when a changed document meets their condition, before or after. Delivery is newest
- * state only: while a listener works, changes are merely noted. Confined to the loop, but for what a listener calls;
- * windows are loaded and large commits are read beside it.
+ * <p>For each commit, an observer costs only the tests of the changed documents. An index on the predicates of all
+ * queries finds the queries that a document may affect. If each document yields one row, the result is cached and only
+ * that row is updated. Other queries run again when a changed document meets their condition before or after the
+ * change. A listener receives only the newest state: while it is busy, changes are merely recorded.
+ *
+ * <p>The package is confined to the loop, except for the methods that a listener calls. Windows are loaded, and large
+ * commits are read, off the loop.
  */
 @NullMarked
 package io.ibid.core.live;

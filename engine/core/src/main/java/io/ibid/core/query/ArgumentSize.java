@@ -7,14 +7,14 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 
-/** Bounds what one statement is given. */
+/** Limits the total size of a statement's arguments. */
 final class ArgumentSize {
 
     private ArgumentSize() {}
 
     /** @throws IbidException {@code query/arguments-invalid} naming the limit */
     static void require(Value.Struct arguments) {
-        // Most are so small that not even three bytes per char would reach the limit; only the others are measured.
+        // Most arguments stay below the limit even at three bytes per char, so only the others are measured exactly.
         if (3 * Sizes.of(arguments) > QueryThreshold.ARGUMENT_BYTES.value()) {
             long bytes = Cbor.length(arguments);
             if (QueryThreshold.ARGUMENT_BYTES.isExceededBy(bytes)) {

@@ -14,16 +14,16 @@ import io.ibid.core.value.Value;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A bound condition on one row. Immutable: each test has a scope of its own. */
+/** A bound condition on one row. Immutable: each test has its own scope. */
 final class ConditionFilter implements RowFilter {
     private final Evaluator condition;
     private final Scope.Layout layout;
     private final Value[] parameters;
 
-    /** Shared by all tests, so that a list of an IN is sorted once and not for each row. */
+    /** Shared by all tests, so that the list of an IN is sorted once and not for each row. */
     private final @Nullable Object[] caches;
 
-    /** Compiles the condition and takes its arguments; they must be there. */
+    /** Compiles the condition and binds its arguments, all of which must be present. */
     ConditionFilter(Expression bound, String text, Value.Struct arguments) {
         Compiler compiler = new Compiler(text, new Warnings());
         condition = compiler.compile(bound);
@@ -44,7 +44,7 @@ final class ConditionFilter implements RowFilter {
         }
     }
 
-    /** The value of an expression that reads no row; null if its evaluation fails. */
+    /** Returns the value of an expression that reads no row, or null if its evaluation fails. */
     static @Nullable Value constant(Expression bound, String text, Value.Struct arguments) {
         try {
             ConditionFilter filter = new ConditionFilter(bound, text, arguments);
@@ -58,7 +58,7 @@ final class ConditionFilter implements RowFilter {
         return new Scope(layout, parameters, new FilterLimits(), caches);
     }
 
-    /** Whether the condition is TRUE whatever the row is. */
+    /** Returns whether the condition is TRUE for every row. */
     boolean holdsAlways() {
         return condition instanceof Evaluator.Constant(Value value) && value.equals(Value.TRUE);
     }

@@ -18,20 +18,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the criteria of a bound condition. Of a conjunction one operand's criteria will do, and the one is taken that
- * few documents meet, as far as its form tells; a disjunction needs those of all its operands. An empty list says that
- * the condition never holds.
+ * Extracts the criteria of a bound condition. For a conjunction, the criteria of one operand suffice, and the operand
+ * whose form suggests the fewest matches is chosen. A disjunction needs the criteria of all its operands. An empty list
+ * means that the condition never holds.
  */
 final class Criteria {
 
     private final Function<Expression, @Nullable Value> constants;
 
-    /** @param constants computes what depends on no row; null when it cannot be computed */
+    /** @param constants evaluates an expression that reads no row; returns null if the evaluation fails */
     Criteria(Function<Expression, @Nullable Value> constants) {
         this.constants = constants;
     }
 
-    /** The criteria, or null when nothing simple can be said. */
+    /** Returns the criteria, or null if the condition has no indexable form. */
     @Nullable
     List<Criterion> of(Expression condition) {
         List<Criterion> criteria = switch (condition) {
@@ -61,8 +61,8 @@ final class Criteria {
     }
 
     /**
-     * The result of {@link #of}, and then the other equalities of a conjunction, each of which would do as well. Empty
-     * if there is none.
+     * Returns the result of {@link #of}, followed by the other equalities of a conjunction, each of which would serve
+     * as well. The list is empty if there are none.
      */
     List<List<Criterion>> alternatives(Expression condition) {
         List<Expression> operands = condition instanceof Expression.And and ? and.operands() : List.of();
@@ -142,7 +142,7 @@ final class Criteria {
         };
     }
 
-    /** The legacy language, in which most permissions are written, has these functions for lists and prefixes. */
+    /** Handles the functions for lists and prefixes of the legacy language, in which most permissions are written. */
     private @Nullable List<Criterion> call(String name, Expression first, Expression second) {
         if (name.equalsIgnoreCase("array_contains")
                 && second instanceof Expression.Field field
@@ -200,7 +200,9 @@ final class Criteria {
         return Compiler.isRowIndependent(expression) ? constants.apply(expression) : null;
     }
 
-    /** A guess how many documents meet the criteria: few have a certain text or number, half have a certain boolean. */
+    /**
+     * Estimates how many documents meet the criteria: few have a given string or number, and half have a given boolean.
+     */
     private static long cost(List<Criterion> criteria) {
         long cost = 0;
         for (Criterion criterion : criteria) {

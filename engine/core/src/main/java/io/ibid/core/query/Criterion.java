@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something simple that can be said about one field of a document, by which many conditions can be indexed. A document
- * that meets a condition meets one of its criteria at least; the other way round nothing is promised. The path may
- * begin with {@code _id}.
+ * A simple predicate on one field of a document, by which many conditions can be indexed. A document that meets a
+ * condition meets at least one of the condition's criteria, but the converse need not hold. The path may begin with
+ * {@code _id}.
  */
 public sealed interface Criterion {
 
     Path path();
 
-    /** The value is one of these in the total order; MISSING and NULL may be among them. */
+    /** The field equals one of these values in the total order. They may include MISSING and NULL. */
     record OneOf(Path path, List<Value> values) implements Criterion {
         public OneOf {
             values = List.copyOf(values);
@@ -22,7 +22,8 @@ public sealed interface Criterion {
     }
 
     /**
-     * The value is neither NULL nor MISSING and between the two in the total order, both included; null is no bound.
+     * The field is neither NULL nor MISSING, and lies between two inclusive bounds in the total order. A null bound is
+     * open.
      */
     record Within(Path path, @Nullable Value low, @Nullable Value high) implements Criterion {}
 }

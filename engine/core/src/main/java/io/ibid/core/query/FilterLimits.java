@@ -6,9 +6,8 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * What one test of one document may cost. Conditions come from other peers too, and are tested where nobody waits for a
- * single one: a few loops in each other must not keep the device busy. The bounds are fixed, so that all peers come to
- * the same answer.
+ * Limits the cost of testing one document. Conditions also come from remote peers, and are tested in the background, so
+ * a few nested loops must not keep the device busy. The limits are fixed, so that all peers reach the same result.
  */
 final class FilterLimits implements Limits {
 
@@ -20,12 +19,12 @@ final class FilterLimits implements Limits {
         this(0);
     }
 
-    /** @param extraSteps for a statement that tests many documents */
+    /** @param extraSteps additional steps for a statement that tests many documents */
     FilterLimits(long extraSteps) {
         this.extraSteps = extraSteps;
     }
 
-    /** Begins with the next document. */
+    /** Resets the step count for the next document. */
     void reset() {
         steps = 0;
     }

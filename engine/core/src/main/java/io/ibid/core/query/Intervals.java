@@ -9,21 +9,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the intervals in which a value lies, in {@code log n} steps and one per hit: a balanced search tree over the
- * lower ends that knows of each subtree how far up it reaches. The tree is an array, sorted when it is first asked
- * after a change, because observers come and go in bursts while documents change all the time. Confinement: loop.
+ * An interval tree, which finds the intervals that contain a value in {@code log n} steps plus one per hit. It is a
+ * balanced search tree over the lower ends, and records the greatest upper end of each subtree. The tree is an array
+ * that is sorted at the first search after a change, because observers come and go in bursts while documents change all
+ * the time. Loop only.
  */
 final class Intervals<T> {
     private record Interval<T>(
             @Nullable Value low, @Nullable Value high, T owner) {}
 
     private final List<Interval<T>> sorted = new ArrayList<>();
-    /** By position: the greatest upper end in the subtree whose root is there; null is no end. */
+    /** For each position, the greatest upper end in the subtree rooted there; null means unbounded. */
     private final List<@Nullable Value> reach = new ArrayList<>();
 
     private boolean built = true;
 
-    /** Both ends belong to the interval; null is no end. */
+    /** Adds an interval. Both ends are inclusive, and null means unbounded. */
     void add(@Nullable Value low, @Nullable Value high, T owner) {
         sorted.add(new Interval<>(low, high, owner));
         built = false;
@@ -34,8 +35,7 @@ final class Intervals<T> {
     }
 
     /**
-     * Counts the intervals that have a value in common with this one. Scans, because a search would sort after each
-     * addition.
+     * Counts the intervals that overlap this one. It scans, because a search would have to sort after each addition.
      */
     long overlapping(@Nullable Value low, @Nullable Value high) {
         return sorted.stream()
@@ -49,9 +49,9 @@ final class Intervals<T> {
     }
 
     /**
-     * Shows the owner of each interval in which the value lies.
+     * Visits the owner of each interval that contains the value.
      *
-     * @return how many were shown
+     * @return the number of visits
      */
     int find(Value value, Consumer<T> found) {
         if (!built) {

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one live query makes of single documents. Confinement: one thread at a time, because it keeps what it has
- * prepared from one document to the next. Each call may throw an {@link io.ibid.core.error.IbidException}, as running
- * the query over the document would.
+ * Evaluates one live query on single documents. One thread at a time, because it reuses its scope from one document to
+ * the next. Each call may throw the {@link io.ibid.core.error.IbidException} that running the query over the document
+ * would throw.
  */
 public final class LiveReading {
     private final LiveSelect select;
@@ -29,7 +29,7 @@ public final class LiveReading {
         this.scope = new Scope(layout, parameters, limits);
     }
 
-    /** Whether the document is readable and meets the condition. */
+    /** Returns whether the document is readable and meets the condition. */
     public boolean matches(Row row) {
         if (!select.mayRead(row)) {
             return false;
@@ -46,7 +46,7 @@ public final class LiveReading {
         }
     }
 
-    /** The values that ORDER BY sorts the document by. */
+    /** Returns the document's values of the ORDER BY keys. */
     public List<Value> keys(Row row) {
         if (select.sortKeys().isEmpty()) {
             return List.of();
@@ -64,10 +64,10 @@ public final class LiveReading {
     }
 
     /**
-     * Roughly where a document stands in the order of the result: where two of these numbers, without sign, differ, the
-     * documents stand in that order.
+     * Returns a prefix of the document's sort key. If the prefixes of two documents differ as unsigned numbers, they
+     * give the order of these documents in the result.
      *
-     * @param keys as {@link #keys} gave them
+     * @param keys the result of {@link #keys}
      */
     public long place(DocumentId id, List<Value> keys) {
         if (keys.isEmpty()) {
@@ -77,7 +77,7 @@ public final class LiveReading {
         return select.isDescending(0) ? ~prefix : prefix;
     }
 
-    /** What the query answers for the document. */
+    /** Returns the query's result row for the document. */
     public ResultRow output(Row row) {
         begin(row);
         try {
@@ -92,7 +92,7 @@ public final class LiveReading {
         scope.rows[0] = row;
     }
 
-    /** Roughly what keeping these takes. */
+    /** Estimates the heap size of a row with its keys. */
     public static long memoryBytes(List<Value> keys, ResultRow row) {
         long bytes = row.memoryBytes();
         for (Value key : keys) {
@@ -101,7 +101,7 @@ public final class LiveReading {
         return bytes;
     }
 
-    /** A field of a document; the path may begin with {@code _id}. */
+    /** Returns a field of a document. The path may begin with {@code _id}. */
     public static Value field(Row row, Path path) {
         return path.key(0).equals("_id") ? Navigation.follow(row.id(), path, 1) : row.field(path);
     }

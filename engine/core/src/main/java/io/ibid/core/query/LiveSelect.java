@@ -31,14 +31,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An observed SELECT with its arguments, taken apart so that a change of one document can be judged without running it.
- * Immutable; any thread.
+ * An observed SELECT with its arguments, analyzed so that the effect of one changed document can be determined without
+ * running the query. Immutable and thread-safe.
  *
- * <p>What is known of it comes in three degrees. When time is in the condition, nothing: every change of its
- * collections may change the result. Else there is a condition that every document meets which has a part in the
- * result; for a join there is one for each of its {@link #terms}. And when it is no join and each such document gives
- * one row by itself, it is {@link #isRowWise()}: the result is the rows of these documents in the order of
- * {@link LiveReading#keys} and then of their ids, from {@link #offset()} on, at most {@link #limit()}.
+ * <p>There are three cases:
+ *
+ * <ol>
+ * <li>If the condition reads the clock, nothing is known, and every change of the query's collections may change the
+ *     result.
+ * <li>Otherwise every document that contributes to the result meets a known condition. A join has one condition for
+ *     each of its {@link #terms}.
+ * <li>If, in addition, the query is no join and each such document yields one row by itself, the query
+ *     {@link #isRowWise()}. The result is then the rows of these documents, ordered by {@link LiveReading#keys} and
+ *     then by id, from {@link #offset()} on and at most {@link #limit()}.
+ * </ol>
  */
 public final class LiveSelect {
     private final Statement statement;
@@ -58,8 +64,8 @@ public final class LiveSelect {
     private final List<LiveTerm> terms;
 
     /**
-     * @throws QueryException {@code query/unsupported} for anything but a SELECT, {@code query/parameter} when an
-     *     argument is missing, {@code query/evaluation} for an impossible LIMIT or OFFSET
+     * @throws QueryException {@code query/unsupported} for anything but a SELECT, {@code query/parameter} if an
+     *     argument is missing, {@code query/evaluation} for an invalid LIMIT or OFFSET
      */
     public LiveSelect(Statement statement, Value.Struct arguments) {
         statement.requireObservable();
@@ -93,7 +99,7 @@ public final class LiveSelect {
         limit = bounds.limit() == null ? Long.MAX_VALUE : bound("LIMIT", bounds.limit(), scope);
     }
 
-    /** How rows follow from documents, for a SELECT of which each document gives one row or none. */
+    /** The sort keys and the projection of a SELECT in which each document yields one row or none. */
     private record RowWise(List<Plan.SortKey> sortKeys, Projector projector) {
 
         static @Nullable RowWise of(Preparation preparation, Binder binder, Term term, Command.Select select) {
@@ -138,7 +144,7 @@ public final class LiveSelect {
                 QUERY_EVALUATION, clause + " takes a non-negative integer", statement.text(), bound.at());
     }
 
-    /** What is run; its rows carry what {@code ResultRow.identity} needs. */
+    /** Returns the statement to run. Its rows carry the ids that {@code ResultRow.identity} needs. */
     public Statement statement() {
         return statement;
     }
@@ -147,27 +153,30 @@ public final class LiveSelect {
         return arguments;
     }
 
-    /** How rows given to {@link LiveReading} must be typed. */
+    /** Returns the typing that the rows given to {@link LiveReading} must have. */
     public Typing typing() {
         return typing;
     }
 
-    /** The collections of a join, when it can be told which of their documents have a part in the result; else none. */
+    /**
+     * Returns the terms of a join, or an empty list if the documents that contribute to the result cannot be
+     * determined.
+     */
     public List<LiveTerm> terms() {
         return terms;
     }
 
-    /** Whether there is one condition that tells which documents have a part in the result. */
+    /** Returns whether a single condition determines which documents contribute to the result. */
     public boolean isTestable() {
         return testable;
     }
 
-    /** The criteria of which a document meets one at least when it meets the condition; null when there are none. */
+    /** Returns criteria of which every matching document meets at least one, or null if there are none. */
     public @Nullable List<Criterion> criteria() {
         return criteria;
     }
 
-    /** Whether each document gives one row or none. */
+    /** Returns whether each document yields one row or none. */
     public boolean isRowWise() {
         return projector != null;
     }
@@ -176,25 +185,26 @@ public final class LiveSelect {
         return offset;
     }
 
-    /** {@link Long#MAX_VALUE} when there is no LIMIT. */
+    /** Returns the LIMIT, or {@link Long#MAX_VALUE} if there is none. */
     public long limit() {
         return limit;
     }
 
-    /** Whether the sort key of that number is descending. */
+    /** Returns whether the sort key at this index is descending. */
     public boolean isDescending(int key) {
         return sortKeys.get(key).descending();
     }
 
-    /** A reader of documents, for one thread at a time. The query must be testable. */
+    /** Returns an evaluator of single documents, for one thread at a time. The query must be testable. */
     public LiveReading reading() {
         return new LiveReading(this, layout, parameters);
     }
 
     /**
-     * Runs a row-wise query without its projection, OFFSET and LIMIT: the documents that have a part in the result.
+     * Runs a row-wise query without its projection, OFFSET and LIMIT, and so returns the documents that contribute to
+     * the result.
      *
-     * @param rows how many are needed, the first ones in the order of the result; more may come, and in another order
+     * @param rows how many of the first documents in the result's order are needed. More may be returned, in any order
      */
     public Result load(long rows, Source source, Limits limits) {
         Command.Select all = new Command.Select(
@@ -214,9 +224,9 @@ public final class LiveSelect {
     }
 
     /**
-     * The order of the result with the id behind it, so that an index can find the first rows, and LIMIT. Aliases of
-     * the projection are replaced by what they mean; where one stands inside a larger expression, all rows have to
-     * come.
+     * Returns the query's ORDER BY followed by the id, and a LIMIT, so that an index can find the first rows. Aliases
+     * of the projection are replaced by their expressions. If an alias is part of a larger expression, the range covers
+     * all rows.
      */
     private Command.Range firstOf(long rows) {
         if (command.from() == null) {
@@ -251,7 +261,7 @@ public final class LiveSelect {
                 command.range().at(), order, new Expression.Literal(command.at(), Value.of(rows)), null);
     }
 
-    /** Whether the observer may read a document of the collection of a testable query. */
+    /** Returns whether the observer may read a document of a testable query's collection. */
     boolean mayRead(Row row) {
         return statement.mayRead(collection, row);
     }

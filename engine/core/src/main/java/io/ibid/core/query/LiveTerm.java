@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection in an observed join: tells which of its documents may have a part in the result. Immutable; any thread.
+ * A collection in an observed join. Determines which of its documents may contribute to the result. Immutable and
+ * thread-safe.
  */
 public final class LiveTerm {
     private final Statement statement;
@@ -40,7 +41,7 @@ public final class LiveTerm {
         this.parameters = parameters;
     }
 
-    /** The user collections of a join; none when nothing can be said of them. */
+    /** Returns the user collections of a join, or an empty list if their documents cannot be tested. */
     static List<LiveTerm> of(ObservedArguments arguments, Command.Select select) {
         Preparation preparation = new Preparation(
                 arguments.statement().text(), arguments.statement().options());
@@ -67,21 +68,19 @@ public final class LiveTerm {
         return term.term().collection();
     }
 
-    /** How the rows must be typed that {@link #test} is given. */
+    /** Returns the typing that the rows given to {@link #test} must have. */
     public Typing typing() {
         return term.term().typing();
     }
 
-    /**
-     * The criteria of which a document meets one at least when it has a part in the result; null when there are none.
-     */
+    /** Returns criteria of which every contributing document meets at least one, or null if there are none. */
     public @Nullable List<Criterion> criteria() {
         return criteria;
     }
 
     /**
-     * Whether a document, as it is, may have a part in the result. For one thread at a time; may throw an
-     * {@link io.ibid.core.error.IbidException}, as running the query would.
+     * Returns a test of whether a document may contribute to the result. The test is for one thread at a time, and may
+     * throw the {@link io.ibid.core.error.IbidException} that running the query would throw.
      */
     public Predicate<Row> test() {
         Predicate<Row> readable = row -> statement.mayRead(collection(), row);

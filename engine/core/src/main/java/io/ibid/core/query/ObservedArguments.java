@@ -9,15 +9,15 @@ import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** An observed statement's arguments, and what follows from them alone. */
+/** An observed statement's arguments, and the constants that follow from them. */
 record ObservedArguments(Statement statement, Value.Struct arguments) {
 
-    /** Those that the compiler has met, in its order. */
+    /** Returns the arguments of the parameters that the compiler has met, in the compiler's order. */
     Value[] of(Compiler compiler) {
         return compiler.parameters().keySet().stream().map(arguments::get).toArray(Value[]::new);
     }
 
-    /** The value of an expression that reads no row; null when it has none, so that whoever evaluates it fails. */
+    /** Returns the value of an expression that reads no row, or null if its evaluation fails. */
     @Nullable
     Value constant(Expression expression) {
         Compiler compiler = new Compiler(statement.text(), new Warnings());

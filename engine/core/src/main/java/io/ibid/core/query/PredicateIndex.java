@@ -15,14 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which of many queries a document may have a part in: those with a criterion that it meets, and those of which
- * nothing is known. It may name a query several times, and one whose condition the document does not meet after all,
- * but it leaves none out. Its cost grows with the paths that occur in criteria and with the hits, not with the queries.
- * Confinement: loop.
+ * Finds which of many queries may select a document: those with a criterion that the document meets, and those without
+ * criteria. It may report a query several times, or one whose condition the document does not meet, but it omits none.
+ * Its cost grows with the paths in the criteria and with the hits, not with the number of queries. Loop only.
  */
 public final class PredicateIndex<T> {
 
-    /** A value, equal to those that compare as equal with it. */
+    /** A value whose equality is that of the total order. */
     private record Key(Value value) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -65,8 +64,8 @@ public final class PredicateIndex<T> {
     }
 
     /**
-     * Chooses among a query's alternatives the one that the fewest other queries share, and the first among equals. So
-     * queries for {@code tenant = 1 AND shop = n} are spread by their shops. Returns null if there is no alternative.
+     * Returns the alternative of a query that the fewest other queries share, and the first among equals. So queries
+     * for {@code tenant = 1 AND shop = n} are indexed by their shops. Returns null if there is no alternative.
      */
     public @Nullable List<Criterion> leastShared(List<List<Criterion>> alternatives) {
         return alternatives.stream()
@@ -74,7 +73,7 @@ public final class PredicateIndex<T> {
                 .orElse(null);
     }
 
-    /** How many criteria in the index have a value in common with these, or overlap with them as ranges. */
+    /** Returns the number of indexed criteria that share a value with these, or whose ranges overlap them. */
     public long sharers(List<Criterion> criteria) {
         long sharers = 0;
         for (Criterion criterion : criteria) {
@@ -87,7 +86,7 @@ public final class PredicateIndex<T> {
         return sharers;
     }
 
-    /** @param criteria null: every document may have a part in it */
+    /** @param criteria null if the query may select any document */
     public void add(T query, @Nullable List<Criterion> criteria) {
         if (criteria == null) {
             always.add(query);
@@ -119,7 +118,7 @@ public final class PredicateIndex<T> {
         return field;
     }
 
-    /** Takes out what {@link #add} has put in with the same criteria. */
+    /** Removes a query that {@link #add} has added with the same criteria. */
     public void remove(T query, @Nullable List<Criterion> criteria) {
         if (criteria == null) {
             always.remove(query);
@@ -145,10 +144,10 @@ public final class PredicateIndex<T> {
     }
 
     /**
-     * Shows the queries in which the document may have had a part before, or may have one after; null: it was or is not
-     * there.
+     * Visits the queries that may select the document before or after its change. A null row means that the document
+     * does not exist in that state.
      *
-     * @return how many were shown
+     * @return the number of visits
      */
     public int find(@Nullable Row before, @Nullable Row after, Consumer<T> found) {
         if (before == null && after == null) {

@@ -9,21 +9,22 @@ import io.ibid.core.query.syntax.QueryException;
 import java.util.List;
 
 /**
- * {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}: a question for other devices. The condition is about the
- * rows of {@value #PEERS}; both halves take the same arguments. Immutable.
+ * {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}: a statement for other devices. The condition filters the
+ * rows of {@value #PEERS}. Both parts take the same arguments. Immutable.
  *
- * @param peers selects the {@code peerKeyString} of those who are asked
- * @param question what they are asked: a SELECT, perhaps with EXPLAIN or PROFILE before it, or an EXECUTE FUNCTION
+ * @param peers selects the {@code peerKeyString} of the devices to query
+ * @param question the statement that those devices run: a SELECT, possibly with EXPLAIN or PROFILE, or an EXECUTE
+ *     FUNCTION
  */
 public record RemoteQuery(Statement peers, Statement question) {
-    /** The {@code system:} collection of those who can be asked. */
+    /** The {@code system:} collection of the peers that can be queried. */
     public static final String PEERS = "peers";
 
-    /** What tells its rows apart, as questions call it. */
+    /** The field that identifies a row of that collection. */
     public static final String PEER_KEY = "peerKeyString";
 
     /**
-     * Parses and plans both halves, so that an error shows before anybody is asked.
+     * Parses and plans both parts, so that an error is reported before any device is queried.
      *
      * @throws QueryException as {@link Statement#prepare}, and {@code query/unsupported} for any other statement
      */
@@ -56,7 +57,7 @@ public record RemoteQuery(Statement peers, Statement question) {
         try {
             return Statement.prepare(text.substring(remote.command().at()), options);
         } catch (QueryException refused) {
-            // Planned as part of the whole text it fails in the same way, and the error shows its place there.
+            // Planning it as part of the whole string fails in the same way, with the error's position in that string.
             Statement.of(text, options, remote.command());
             throw refused;
         }

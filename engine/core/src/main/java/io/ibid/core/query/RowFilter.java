@@ -5,6 +5,6 @@ import io.ibid.core.query.data.Row;
 /** A condition on one row with its arguments bound. Immutable. */
 public interface RowFilter {
 
-    /** Whether the condition is exactly TRUE. */
+    /** Returns whether the condition is exactly TRUE. */
     boolean matches(Row row);
 }

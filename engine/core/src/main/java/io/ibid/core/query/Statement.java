@@ -40,8 +40,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One DQL statement, parsed, bound and planned. Immutable and thread-safe; depends on nothing but its text and options,
- * so it can be cached under them and executed any number of times with different arguments.
+ * One DQL statement, parsed, bound and planned. Immutable and thread-safe. It depends only on its text and options, so
+ * it can be cached under them, and executed any number of times with different arguments.
  */
 public final class Statement {
     private final String text;
@@ -104,42 +104,42 @@ public final class Statement {
     /**
      * Parses and plans a statement.
      *
-     * @throws QueryException {@code query/invalid} when it is no DQL, {@code query/unsupported} when a known clause is
-     *     not served (yet), {@code query/evaluation} when it makes no sense
+     * @throws QueryException {@code query/invalid} for a syntax error, {@code query/unsupported} for a known but
+     *     unsupported clause, {@code query/evaluation} for a semantic error
      */
     public static Statement prepare(String text, StatementOptions options) {
         return of(text, options, Parser.parse(text));
     }
 
     /**
-     * What a string would do if it made sense.
+     * Returns the kind of a statement, without binding or planning it.
      *
-     * @throws QueryException {@code query/invalid} when it is no DQL
+     * @throws QueryException {@code query/invalid} for a syntax error
      */
     public static StatementKind kindOf(String text) {
         return StatementKind.of(Parser.parse(text));
     }
 
-    /** Plans a command that was made out of a statement's; the text is for messages. */
+    /** Plans a command that was derived from a parsed one. The text is used only for messages. */
     static Statement of(String text, StatementOptions options, Command command) {
         return new Statement(text, options, command, false);
     }
 
-    /** The statement as observers run it: the rows of a join carry their composite {@code _id}. */
+    /** Returns the statement as observers run it, in which the rows of a join carry their composite {@code _id}. */
     Statement observed() {
         return isJoin() ? new Statement(text, options, Parser.parse(text), true).restrictedLike(this) : this;
     }
 
     /**
-     * This statement as it runs for a restricted credential: whatever source or transaction it is given, it sees only
-     * the readable documents and fails on a forbidden write. This instance stays unrestricted, so a cache can share it
-     * between credentials.
+     * Returns this statement for a restricted credential. With any source or transaction, it sees only the readable
+     * documents and fails on a forbidden write. This instance stays unrestricted, so a cache can share it between
+     * credentials.
      */
     public Statement restrictedTo(DocumentAccess access) {
         return new Statement(this, access);
     }
 
-    /** For a statement that was derived from another one. */
+    /** Returns this statement with the restrictions of the statement that it was derived from. */
     Statement restrictedLike(Statement original) {
         return original.access == null ? this : restrictedTo(original.access);
     }
@@ -152,18 +152,15 @@ public final class Statement {
         return access == null ? source : new RestrictedSource(source, access, limits);
     }
 
-    /**
-     * Whether rows of several collections are joined; then it depends on their indexes whether it can be executed at
-     * all.
-     */
+    /** Returns whether the statement joins collections. It can then be executed only if suitable indexes exist. */
     public boolean isJoin() {
         return program.selections().stream()
                 .anyMatch(selection -> !selection.joins().isEmpty());
     }
 
     /**
-     * Roughly what the statement takes in the heap with its plan. Both grow with the text; lists of short literals are
-     * densest.
+     * Estimates the heap size of the statement with its plan. Both grow with the text, fastest for lists of short
+     * literals.
      */
     public long memoryBytes() {
         return 2_048 + 48L * text.length();
@@ -185,17 +182,17 @@ public final class Statement {
         return !kind.isMutation();
     }
 
-    /** The names of the parameters, without colon, in the order in which they appear. */
+    /** Returns the names of the parameters, without the colon, in the order of their appearance. */
     public List<String> parameters() {
         return List.of(parameters);
     }
 
-    /** The user collections that are read, sorted; a mutation reads its target. */
+    /** Returns the user collections that the statement reads, sorted. A mutation reads its target. */
     public List<String> collections() {
         return collections;
     }
 
-    /** The {@code system:} collections that are read, without the namespace, sorted. */
+    /** Returns the {@code system:} collections that the statement reads, sorted and without the namespace. */
     public List<String> systemCollections() {
         return systemCollections;
     }
@@ -216,35 +213,37 @@ public final class Statement {
         return List.copyOf(names);
     }
 
-    /** Whether the statement, or the one that it carries, changes a {@code system:} collection. */
+    /** Returns whether the statement, or its inner statement, changes a {@code system:} collection. */
     public boolean changesSystemCollection() {
         Term target = program.carried().target();
         return target != null && target.system();
     }
 
-    /** The user collection that is written, null for a statement that writes none. */
+    /** Returns the user collection that the statement writes, or null if it writes none. */
     public @Nullable String target() {
         Term target = program.target();
         return target == null || target.system() ? null : target.collection();
     }
 
     /**
-     * What the statement does that this one shows, helps or profiles; its own kind when it is no such statement. Who
-     * may not run that may not run this one either.
+     * Returns the kind of the inner statement of EXPLAIN, ADVISE or PROFILE, and otherwise this statement's own kind. A
+     * caller that may not run that kind may not run this statement either.
      */
     public StatementKind carries() {
         return carries;
     }
 
-    /** Whether only a server serves it: TOMBSTONE FROM, an old name of DELETE FROM. */
+    /**
+     * Returns whether only a server accepts the statement. That holds for TOMBSTONE FROM, an old name of DELETE FROM.
+     */
     public boolean isForServers() {
         return forServers;
     }
 
     /**
-     * Runs a SELECT. Ids, bounds and system collections are read at once, documents as the result is read.
+     * Runs a SELECT. Ids, bounds and system collections are read at once, and documents as the result is consumed.
      *
-     * @throws QueryException {@code store/transaction-read-only} for a mutation, and whatever goes wrong
+     * @throws QueryException {@code store/transaction-read-only} for a mutation, or the error of the execution
      */
     public Result execute(Source source, Value.Struct arguments, Limits limits) {
         if (kind.needs() != StatementKind.Needs.SOURCE) {
@@ -279,10 +278,7 @@ public final class Statement {
         return new Execution(text, arguments, scope, kind, profiled ? new Profile(scope.limits, text) : null);
     }
 
-    /**
-     * Runs a SELECT or a mutation inside a transaction. When it throws, what it wrote so far has to be undone by the
-     * caller.
-     */
+    /** Runs a SELECT or a mutation inside a transaction. If it throws, the caller must undo the statement's writes. */
     public Result execute(Target target, Value.Struct arguments, Limits limits) {
         if (isReadOnly()) {
             return execute(target.source(), arguments, limits);
@@ -304,7 +300,7 @@ public final class Statement {
         }
     }
 
-    /** Runs ADVISE AND PROVISION. What it creates can be used when it is built, which may be later than the result. */
+    /** Runs ADVISE AND PROVISION. The new indexes can be used once they are built, which may be after this returns. */
     public Result execute(Source source, Schema schema, Value.Struct arguments, Limits limits) {
         if (!(program instanceof Program.Advise advise)) {
             throw new AssertionError(kind + " advises nothing");
@@ -338,9 +334,7 @@ public final class Statement {
         }
     }
 
-    /**
-     * Runs CREATE INDEX or DROP INDEX. A new index can be used when it is built, which may be later than the result.
-     */
+    /** Runs CREATE INDEX or DROP INDEX. A new index can be used once it is built, which may be after this returns. */
     public Result execute(Schema schema, Value.Struct arguments, Limits limits) {
         if (kind.needs() != StatementKind.Needs.SCHEMA) {
             throw new AssertionError(kind + " is no statement about indexes");
@@ -349,7 +343,7 @@ public final class Statement {
     }
 
     /**
-     * Refuses arguments that are too large together, and those among which one is missing.
+     * Rejects arguments that are too large together, or that lack a parameter.
      *
      * @throws QueryException {@code query/parameter}
      */
@@ -381,13 +375,13 @@ public final class Statement {
         return scope;
     }
 
-    /** The error of a caller who may not run this statement, or not here. */
+    /** Returns the error for a caller that may not run this statement, or not in this context. */
     public QueryException refusal(String message) {
         return QueryException.at(QUERY_UNSUPPORTED, message, text, 0);
     }
 
     /**
-     * Refuses what an observer cannot watch: everything but SELECT.
+     * Rejects every statement but SELECT, because an observer cannot watch it.
      *
      * @throws QueryException {@code query/unsupported}
      */

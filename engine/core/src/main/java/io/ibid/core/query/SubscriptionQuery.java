@@ -45,16 +45,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer wants to have: {@code SELECT * FROM collection [WHERE condition]} with its arguments bound. Immutable.
+ * The query of a subscription: {@code SELECT * FROM collection [WHERE condition]} with its arguments bound. Immutable.
  *
- * <p>Two queries that mean the same have the same canonical text and arguments, however their authors named parameters,
- * aliases and variables. These travel to other peers, which make an equal query of them with {@link #ofCanonical},
- * whatever their own settings are: the mode in which fields are typed is written at the head of the text.
+ * <p>Two equivalent queries have the same canonical text and arguments, however their authors have named parameters,
+ * aliases and variables. Text and arguments are sent to remote peers, which rebuild an equal query with
+ * {@link #ofCanonical}. The remote peer's settings do not matter, because the head of the text states whether strict
+ * mode applies.
  */
 public final class SubscriptionQuery implements RowFilter {
     private static final String STRICT_HEAD = "/*+ {\"#strict\":true} */ ";
 
-    /** What was implied is in parentheses there, so each operator may be two levels. */
+    /** The canonical text has explicit parentheses, so each operator may add two levels of nesting. */
     private static final int CANONICAL_NESTING_MAX = 2 * Parser.SHALLOW + 2;
 
     private static final int STEPS_PER_DOCUMENT = 16;
@@ -90,10 +91,10 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Prepares a subscription as its author wrote it.
+     * Prepares a subscription as its author has written it.
      *
-     * @param options the settings of the peer that subscribes; the canonical text carries them on
-     * @throws QueryException {@code query/unsupported} for anything a subscription may not have, and as
+     * @param options the settings of the subscribing peer, which the canonical text records
+     * @throws QueryException {@code query/unsupported} for a clause that a subscription may not have, and as
      *     {@link Statement#prepare}
      */
     public static SubscriptionQuery prepare(String text, StatementOptions options, Value.Struct arguments) {
@@ -105,9 +106,7 @@ public final class SubscriptionQuery implements RowFilter {
         return new Making(text, options, arguments, nestingMax).query();
     }
 
-    /**
-     * Makes the query again out of what {@link #canonicalText} and {@link #arguments} gave, on this peer or another.
-     */
+    /** Rebuilds a query from its {@link #canonicalText} and {@link #arguments}, on this peer or another. */
     public static SubscriptionQuery ofCanonical(String canonicalText, Value.Struct arguments) {
         boolean strict = canonicalText.startsWith(STRICT_HEAD);
         String text = strict ? canonicalText.substring(STRICT_HEAD.length()) : canonicalText;
@@ -115,7 +114,7 @@ public final class SubscriptionQuery implements RowFilter {
                 text, strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE, arguments, CANONICAL_NESTING_MAX);
     }
 
-    /** One preparation at work. */
+    /** The inputs and steps of preparing one query. */
     private record Making(String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
 
         SubscriptionQuery query() {
@@ -198,7 +197,10 @@ public final class SubscriptionQuery implements RowFilter {
             }
         }
 
-        /** The sender evaluates the condition, and every relay again: all must come to the same answer at any time. */
+        /**
+         * Rejects functions that depend on the time or the replica, because the sender and every relay must reach the
+         * same result.
+         */
         private void requireDeterministic(Expression where) {
             Trees.any(where, node -> {
                 if (node instanceof Expression.Call call
@@ -225,7 +227,8 @@ public final class SubscriptionQuery implements RowFilter {
         }
 
         /**
-         * Paths are sorted, so the children of a map follow it, each level deeper than the one before by one at most.
+         * Writes the type definitions. Paths are sorted, so a map's children follow it, and each path is at most one
+         * level deeper than the previous one.
          */
         private static void definitions(StringBuilder out, Typing typing) {
             int open = 0;
@@ -249,27 +252,30 @@ public final class SubscriptionQuery implements RowFilter {
         }
     }
 
-    /** The collection, without its namespace. */
+    /** Returns the collection, without its namespace. */
     public String collection() {
         return term.collection();
     }
 
-    /** A subscription to a {@code system:} collection is accepted and selects nothing. */
+    /**
+     * Returns whether the collection is a {@code system:} collection. Such a subscription is accepted, and selects
+     * nothing.
+     */
     public boolean isSystem() {
         return term.system();
     }
 
-    /** What of the text has no effect. */
+    /** Returns warnings about the parts of the query that have no effect. */
     public List<String> warnings() {
         return warnings;
     }
 
-    /** How rows given to {@link #matches} must be typed. */
+    /** Returns the typing that the rows given to {@link #matches} must have. */
     public Typing typing() {
         return term.typing();
     }
 
-    /** Whether every document of the collection is wanted. */
+    /** Returns whether the query selects every document of the collection. */
     public boolean isUnfiltered() {
         return condition == null && !term.system();
     }
@@ -280,14 +286,14 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Alternative lists of criteria. A selected document meets one criterion of each list. Empty if nothing simple can
-     * be said.
+     * Returns alternative lists of criteria. A selected document meets one criterion of each list. There are no lists
+     * if the condition has no indexable form.
      */
     public List<List<Criterion>> criteria() {
         return criteria;
     }
 
-    /** The only ids that it can select, if its condition lists them as strings; otherwise null. */
+    /** Returns the only ids that the query can select, if its condition lists them as strings, and otherwise null. */
     public @Nullable List<DocumentId> pinnedIds() {
         for (List<Criterion> alternative : criteria) {
             if (alternative.stream().allMatch(SubscriptionQuery::listsTextIds)) {
@@ -308,7 +314,7 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Whether {@link #selectIds} can be expected to read an index, or a range of ids, instead of the whole collection.
+     * Returns whether {@link #selectIds} is likely to read an index or a range of ids, instead of the whole collection.
      */
     public boolean mayUse(IndexCatalogue indexes) {
         List<IndexShape> available = indexes.of(collection());
@@ -321,9 +327,9 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Runs the query as a statement, and returns the ids of at most so many visible documents that it selects. Returns
-     * null if the statement fails or costs more than a few tests of each document; {@link #matches} may succeed even
-     * so.
+     * Runs the query as a statement, and returns the ids of at most {@code max} visible documents that it selects.
+     * Returns null if the statement fails, or costs more than a few steps per document; {@link #matches} may succeed
+     * even then.
      */
     public @Nullable List<DocumentId> selectIds(Source source, int max) {
         String text = "SELECT _id" + canonicalText.substring(canonicalText.indexOf(" FROM "));
@@ -340,7 +346,7 @@ public final class SubscriptionQuery implements RowFilter {
         }
     }
 
-    /** The top-level fields that it selects by, without {@code _id}. */
+    /** Returns the top-level fields that the condition reads, without {@code _id}. */
     public SortedSet<String> fields() {
         SortedSet<String> fields = new TreeSet<>();
         for (Path path : read.paths()) {
@@ -352,8 +358,8 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * Whether it would have selected a document that was deleted. False also when it selects by a field that is not
-     * known any more.
+     * Returns whether the query would have selected a deleted document. Returns false if the condition reads a field
+     * whose last value is unknown.
      *
      * @param last the last values of some top-level fields
      */
@@ -364,7 +370,7 @@ public final class SubscriptionQuery implements RowFilter {
         return matches(deletedRow(id, last, typing()));
     }
 
-    /** What conditions see of a deleted document. */
+    /** Returns the row that conditions see for a deleted document. */
     public static Row deletedRow(DocumentId id, Value.Struct last, Typing typing) {
         Value.Struct.Builder known = Value.Struct.builder().put("_id", id.value());
         for (int i = 0; i < last.size(); i++) {
@@ -377,17 +383,17 @@ public final class SubscriptionQuery implements RowFilter {
         return canonicalText;
     }
 
-    /** The canonical text without its condition. */
+    /** Returns the canonical text without its condition. */
     public String unfilteredText() {
         return Making.head(term);
     }
 
-    /** The bytes of the canonical text and the arguments, as other peers are sent them. */
+    /** Returns the size of the canonical text and the arguments, as they are sent to remote peers. */
     public int sizeBytes() {
         return sizeBytes;
     }
 
-    /** The SHA-256 of the canonical text and the arguments. */
+    /** Returns the SHA-256 of the canonical text and the arguments. */
     public Value digest() {
         Value.Binary known = digest;
         if (known == null) {
@@ -402,14 +408,14 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /**
-     * What tells it from all queries that do not mean the same, for people: the canonical text, and the arguments if
-     * there are any.
+     * Returns a readable name that identifies the query: the canonical text, followed by the arguments if there are
+     * any.
      */
     public String name() {
         return arguments.isEmpty() ? canonicalText : canonicalText + " " + Json.write(arguments);
     }
 
-    /** Exactly the arguments that the canonical text refers to. */
+    /** Returns exactly the arguments that the canonical text refers to. */
     public Value.Struct arguments() {
         return arguments;
     }

@@ -3,9 +3,10 @@ package io.ibid.core.value;
 import io.ibid.core.platform.ArrayViews;
 
 /**
- * Where things stand in the binary form. All functions are given the range that a value may take and check every step
- * against it, so that damaged bytes lead to a {@link MalformedException} and never outside. A range within the array
- * travels as one long, start in the upper and end in the lower half, so that looking up a path allocates nothing.
+ * Locates the parts of a value in the binary form. Every function is given the range that the value may occupy, and
+ * checks each step against it, so damaged bytes cause a {@link MalformedException} and never a read outside the range.
+ * A range is packed into one long, the start in the upper half and the end in the lower, so that looking up a path
+ * allocates nothing.
  */
 final class BinaryLayout {
 
@@ -15,7 +16,7 @@ final class BinaryLayout {
 
     private BinaryLayout() {}
 
-    /** The base-2 logarithm of the bytes that an end takes in a container of such size. */
+    /** Returns the base-2 logarithm of the bytes that an end offset takes in a container of this size. */
     static int width(int size) {
         return size <= 0xff ? 0 : size <= 0xffff ? 1 : 2;
     }
@@ -29,7 +30,7 @@ final class BinaryLayout {
         }
     }
 
-    /** An entry of a table that lies within the array; negative when the bytes are damaged. */
+    /** Returns an entry of a table that lies within the array. The result may be negative if the bytes are damaged. */
     static int end(byte[] bytes, int table, int width, int index) {
         int at = table + (index << width);
         return switch (width) {
@@ -62,7 +63,7 @@ final class BinaryLayout {
         return tag;
     }
 
-    /** A varint below 2^31: the number in the lower half, the position behind it in the upper. */
+    /** Reads a varint below 2^31. Returns the number in the lower half, and the position after it in the upper. */
     static long number(byte[] bytes, int at, int limit) {
         if (at < limit && bytes[at] >= 0) {
             return ((long) (at + 1) << 32) | bytes[at];
@@ -80,7 +81,10 @@ final class BinaryLayout {
         throw damaged("a length", at);
     }
 
-    /** The table's position in the upper half and the count in the lower; the table lies within the range. */
+    /**
+     * Returns a container's table position in the upper half, and its count in the lower. The table lies within the
+     * range.
+     */
     static long table(byte[] bytes, int at, int limit) {
         long head = number(bytes, at + 1, limit);
         int width = (bytes[at] >> WIDTH_SHIFT) & 3;
@@ -90,7 +94,7 @@ final class BinaryLayout {
         return head;
     }
 
-    /** The range of an entry: of an element, or of a field's name and value. */
+    /** Returns the range of an entry, which is an element, or a field's name and value. */
     static long entry(byte[] bytes, int table, int count, int width, int index, int limit) {
         int entries = table + (count << width);
         int from = index == 0 ? 0 : end(bytes, table, width, index - 1);
@@ -101,7 +105,7 @@ final class BinaryLayout {
         return range(entries + from, entries + to);
     }
 
-    /** The range of a field's value in a struct, map or attachment, or {@link #ABSENT}. */
+    /** Returns the range of a field's value in a struct, map or attachment, or {@link #ABSENT}. */
     static long field(byte[] bytes, int at, int limit, String name) {
         int tag = tagByte(bytes, at, limit);
         int kind = tag & TAG_MASK;
@@ -142,7 +146,7 @@ final class BinaryLayout {
         return ABSENT;
     }
 
-    /** Where the value that starts here ends. */
+    /** Returns the end of the value that starts at this position. */
     static int valueEnd(byte[] bytes, int at, int limit) {
         int tag = tagByte(bytes, at, limit);
         long end = switch (Tag.BY_NUMBER[tag & TAG_MASK]) {

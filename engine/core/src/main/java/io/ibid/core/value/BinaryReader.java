@@ -6,21 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a whole value, or prints it, front to back. It does not follow the tables but checks that they agree with
- * what it meets: no damage can make it read anything twice, so its work is bounded by the input's length.
+ * Decodes or prints a whole value, from front to back. It does not follow the offset tables, but checks that they agree
+ * with the entries. So no damage can make it read a byte twice, and its work is bounded by the input's length.
  */
 final class BinaryReader {
 
     private final byte[] bytes;
     private int at;
 
-    /** Reads from a position on. */
+    /** Creates a reader that starts at a position. */
     BinaryReader(byte[] bytes, int at) {
         this.bytes = bytes;
         this.at = at;
     }
 
-    /** The value up to the limit, which is its exact end. */
+    /** Decodes the next value, which must end exactly at the limit. */
     Value value(int limit, int depth) {
         int tag = BinaryLayout.tagByte(bytes, at, limit);
         int start = at++;
@@ -150,7 +150,7 @@ final class BinaryReader {
         return Value.Struct.ofSorted(names, values);
     }
 
-    /** Where entry {@code i}, at which the reader stands, ends by the table. */
+    /** Returns the end of the current entry, number {@code i}, according to the table. */
     private int entryEnd(int entries, int table, int width, int i, int limit) {
         int end = BinaryLayout.end(bytes, table, width, i);
         if (end < 0 || end > limit - entries || entries + end <= at) {
@@ -159,7 +159,7 @@ final class BinaryReader {
         return entries + end;
     }
 
-    /** The name here, which must come behind the one before it. */
+    /** Reads the next field name, which must sort after the previous one. */
     private Names.Entry name(int limit, Names.@Nullable Entry before) {
         int length = length(limit);
         long prefix = Names.prefix(bytes, at, length);

@@ -6,15 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the binary form of a typed document, from the outside in:
- * {@code beginMap(2).key("a").opaque(v).key("b").counter(3).endMap()}. Keys come in the order of
- * {@link ValueOrder#KEYS}. One writer can write many values one after the other. A wrong sequence of calls is a broken
- * invariant.
+ * {@code beginMap(2).key("a").opaque(v).key("b").counter(3).endMap()}. Keys must come in the order of
+ * {@link ValueOrder#KEYS}. One writer can write many values one after the other. A wrong sequence of calls throws an
+ * {@link AssertionError}.
  */
 public final class BinaryWriter {
 
     /**
-     * Ints of one open container in {@link #open}: where its tag stands, where its entries start, its count, its place
-     * in ends.
+     * The number of ints in {@link #open} for each open container: the position of its tag, the start of its entries,
+     * its count, and its first index in {@link #ends}.
      */
     private static final int FRAME = 4;
 
@@ -23,8 +23,8 @@ public final class BinaryWriter {
     private final ByteWriter out;
 
     /**
-     * Where each finished entry of each open container ends, counted from where its entries start; innermost container
-     * last.
+     * The end offset of each finished entry of each open container, relative to that container's first entry. The
+     * innermost container comes last.
      */
     private int[] ends = NONE;
 
@@ -38,7 +38,7 @@ public final class BinaryWriter {
         this.out = out;
     }
 
-    /** Starts a CRDT map of exactly so many fields. */
+    /** Starts a CRDT map of exactly {@code count} fields. */
     public BinaryWriter beginMap(int count) {
         beforeValue();
         if (depth == lastKeys.length) {
@@ -50,7 +50,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** The name of the next field. */
+    /** Writes the name of the next field. */
     public BinaryWriter key(String name) {
         if (depth == 0 || keyWritten) {
             throw new AssertionError("The key " + name + " where a value is expected");
@@ -65,13 +65,13 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** As {@link #key}, for a name in the binary form whose order the caller has checked. */
+    /** Like {@link #key}, for a name in the binary form whose order the caller has checked. */
     void encodedKey(byte[] name) {
         out.bytes(name);
         keyWritten = true;
     }
 
-    /** A register's value, which is next in validated CBOR. */
+    /** Writes a register whose value is the next one in validated CBOR. */
     void opaque(CborReader cbor) {
         if (!cbor.scalarToBinary(out)) {
             value(cbor.value(0));
@@ -79,10 +79,7 @@ public final class BinaryWriter {
         afterValue();
     }
 
-    /**
-     * The next field, name and value, is that of another map. Its bytes are copied, and the order of its name is not
-     * checked.
-     */
+    /** Copies the next field, with its name and value, from another map. The order of its name is not checked. */
     public BinaryWriter field(View map, int index) {
         if (depth == 0 || keyWritten) {
             throw new AssertionError("A field where a value is expected");
@@ -101,7 +98,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** A register's value. */
+    /** Writes a register's value. */
     public BinaryWriter opaque(Value value) {
         beforeValue();
         value(value);
@@ -116,7 +113,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** A PN counter, whose value is an Int or a Float. */
+    /** Writes a PN counter, whose value is an Int or a Float. */
     public BinaryWriter pnCounter(Value number) {
         if (!(number instanceof Value.Int || number instanceof Value.Float)) {
             throw new AssertionError("A counter of " + number);
@@ -128,7 +125,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** An attachment's token. */
+    /** Writes an attachment's token. */
     public BinaryWriter attachment(Value.Struct token) {
         beforeValue();
         out.u8(Tag.ATTACHMENT.ordinal());
@@ -199,7 +196,10 @@ public final class BinaryWriter {
         open[frame + 3] = endsSize;
     }
 
-    /** The width that the ends of so many entries will probably need: the table stands before its entries are known. */
+    /**
+     * Guesses the width of a container's end offsets, because the table's space is reserved before its entries are
+     * known.
+     */
     private static int guessedWidth(int count) {
         return count <= 12 ? 0 : count <= 2000 ? 1 : 2;
     }

@@ -4,8 +4,8 @@ import io.ibid.core.platform.ArrayViews;
 import java.util.Arrays;
 
 /**
- * Reads what {@link ByteWriter} wrote, or anything else: no input makes it do more than throw
- * {@link MalformedException}, and none makes it allocate more than the input is long.
+ * Reads the formats of {@link ByteWriter} from bytes that may be hostile. No input causes anything worse than a
+ * {@link MalformedException}, and none makes the reader allocate more than the input's length.
  */
 public final class ByteReader {
 
@@ -18,8 +18,8 @@ public final class ByteReader {
     }
 
     /**
-     * Reads the range from {@code offset} up to, not including, {@code end}; it must lie within the array, which is not
-     * copied.
+     * Reads the range from {@code offset} up to, not including, {@code end}. The range must lie within the array, which
+     * is not copied.
      */
     public ByteReader(byte[] bytes, int offset, int end) {
         if (offset < 0 || end < offset || end > bytes.length) {
@@ -37,7 +37,7 @@ public final class ByteReader {
         return buffer[position++] & 0xff;
     }
 
-    /** An unsigned number of up to 64 bits in its shortest form. */
+    /** Reads an unsigned number of up to 64 bits, which must be in its shortest form. */
     public long varint() {
         if (position < end && buffer[position] >= 0) {
             return buffer[position++];
@@ -69,8 +69,8 @@ public final class ByteReader {
     }
 
     /**
-     * A varint that counts items still to come, of which each takes at least so many bytes: more than can be left is
-     * refused before anyone allocates for it.
+     * Reads a varint that counts the following items, each of which takes at least the given number of bytes. A count
+     * that the remaining input cannot hold is rejected before the caller allocates for it.
      */
     public int count(int bytesPerItemMin) {
         long count = varint();
@@ -81,7 +81,7 @@ public final class ByteReader {
         return (int) count;
     }
 
-    /** A varint that is at most so great. */
+    /** Reads a varint that must not exceed {@code max}. */
     public int varint(int max) {
         long value = varint();
         if (value < 0 || value > max) {
@@ -105,7 +105,7 @@ public final class ByteReader {
         return value;
     }
 
-    /** A copy of the next bytes. */
+    /** Reads a copy of the next bytes. */
     public byte[] bytes(int length) {
         require(length);
         byte[] bytes = Arrays.copyOfRange(buffer, position, position + length);
@@ -113,17 +113,17 @@ public final class ByteReader {
         return bytes;
     }
 
-    /** A copy of the bytes behind a varint length. */
+    /** Reads a varint length, and a copy of that many bytes. */
     public byte[] blob() {
         return bytes(count(1));
     }
 
-    /** The text behind a varint length in bytes. */
+    /** Reads a varint length, and a string of that many bytes. */
     public String text() {
         return rawText(count(1));
     }
 
-    /** A string of so many bytes. */
+    /** Reads a string of the given number of bytes. */
     String rawText(int length) {
         require(length);
         String text = Utf8.decode(buffer, position, length);
@@ -141,36 +141,36 @@ public final class ByteReader {
         return end - position;
     }
 
-    /** The index into the array of the next byte. */
+    /** Returns the array index of the next byte. */
     public int position() {
         return position;
     }
 
-    /** Refuses input that continues. */
+    /** Throws if any input remains. */
     public void expectEnd() {
         if (position != end) {
             throw new MalformedException(remaining() + " unexpected bytes at the end");
         }
     }
 
-    /** The array itself: do not change it. */
+    /** Returns the underlying array, which must not be changed. */
     public byte[] buffer() {
         return buffer;
     }
 
-    /** A reader of the next bytes, without a copy. This one skips them. */
+    /** Returns a reader of the next bytes, without copying them, and skips them in this reader. */
     public ByteReader slice(int length) {
         require(length);
         position += length;
         return new ByteReader(buffer, position - length, position);
     }
 
-    /** An independent reader of what is left. */
+    /** Returns an independent reader of the remaining bytes. */
     public ByteReader copy() {
         return new ByteReader(buffer, position, end);
     }
 
-    /** The next byte, which stays the next; -1 at the end. */
+    /** Returns the next byte without consuming it, or -1 at the end. */
     public int peek() {
         return position < end ? buffer[position] & 0xff : -1;
     }

@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A growing byte array: what every binary format of core is written with. Numbers are unsigned LEB128 ("varint",
- * shortest form only) or big-endian. Reuse one after {@link #clear()}; not for use by two threads at once. The mirror
- * image is {@link ByteReader}.
+ * A growing byte array, with which every binary format of the core is written. Numbers are unsigned LEB128 ("varint",
+ * shortest form only) or big-endian. A writer can be reused after {@link #clear()}, and is not thread-safe.
+ * {@link ByteReader} is its counterpart.
  */
 public final class ByteWriter {
 
     private static final int VARINT_MAX = 10;
     private static final int DECIMAL_MAX = 20;
 
-    /** From so many characters on, the detour over the JDK's encoder, which works on many at once, is faster. */
+    /** From this length on, a string is encoded by the JDK, which handles many characters at once. */
     private static final int LONG_TEXT = 32;
 
     private byte[] buffer;
@@ -28,14 +28,14 @@ public final class ByteWriter {
         buffer = new byte[Math.max(capacity, 16)];
     }
 
-    /** The lowest 8 bits. */
+    /** Writes the lowest 8 bits. */
     public ByteWriter u8(int value) {
         reserve(1);
         buffer[size++] = (byte) value;
         return this;
     }
 
-    /** 1 to 10 bytes, 7 bits each, lowest first; the number counts as unsigned. */
+    /** Writes an unsigned number in 1 to 10 bytes, with 7 bits each, lowest first. */
     public ByteWriter varint(long value) {
         reserve(VARINT_MAX);
         long rest = value;
@@ -47,12 +47,12 @@ public final class ByteWriter {
         return this;
     }
 
-    /** A signed number as a varint that is short when the number is small, whatever its sign. */
+    /** Writes a signed number as a varint that is short if the number is small, whatever its sign. */
     public ByteWriter zigzag(long value) {
         return varint((value << 1) ^ (value >> 63));
     }
 
-    /** 4 bytes, big-endian. */
+    /** Writes 4 bytes, big-endian. */
     public ByteWriter fixed32(int value) {
         reserve(4);
         ArrayViews.putInt(buffer, size, value);
@@ -60,7 +60,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** 8 bytes, big-endian. */
+    /** Writes 8 bytes, big-endian. */
     public ByteWriter fixed64(long value) {
         reserve(8);
         ArrayViews.putLong(buffer, size, value);
@@ -68,12 +68,12 @@ public final class ByteWriter {
         return this;
     }
 
-    /** The bytes alone, without a length. */
+    /** Writes the bytes, without a length. */
     public ByteWriter bytes(byte[] bytes) {
         return bytes(bytes, 0, bytes.length);
     }
 
-    /** The range alone, without a length. */
+    /** Writes the range, without a length. */
     public ByteWriter bytes(byte[] bytes, int offset, int length) {
         reserve(length);
         System.arraycopy(bytes, offset, buffer, size, length);
@@ -81,34 +81,34 @@ public final class ByteWriter {
         return this;
     }
 
-    /** All that the reader has left, without a length. The reader stays where it is. */
+    /** Writes the reader's remaining bytes, without a length. The reader does not advance. */
     public ByteWriter bytes(ByteReader rest) {
         return bytes(rest.buffer(), rest.position(), rest.remaining());
     }
 
-    /** A range of what another writer holds, without a length. */
+    /** Writes a range of another writer's bytes, without a length. */
     public ByteWriter bytes(ByteWriter other, int from, int to) {
         return bytes(other.buffer, from, to - from);
     }
 
     /**
-     * Reads what was written from the position up to now, without a copy. It stays valid while this writer only
-     * appends.
+     * Returns a reader of the bytes written from the position up to now, without a copy. It stays valid while this
+     * writer only appends.
      */
     public ByteReader from(int position) {
         return new ByteReader(buffer, position, size);
     }
 
-    /** Length as a varint, then the bytes. */
+    /** Writes the length as a varint, and then the bytes. */
     public ByteWriter blob(byte[] bytes) {
         varint(bytes.length);
         return bytes(bytes, 0, bytes.length);
     }
 
     /**
-     * Length in bytes as a varint, then the text in UTF-8.
+     * Writes the length in bytes as a varint, and then the string in UTF-8.
      *
-     * @throws MalformedException when the text holds a lone surrogate
+     * @throws MalformedException if the string holds a lone surrogate
      */
     public ByteWriter text(String text) {
         int chars = text.length();
@@ -130,7 +130,8 @@ public final class ByteWriter {
     }
 
     /**
-     * Appends an ASCII text, for which the space is reserved; leaves the size as it is and says false when it is none.
+     * Appends a string for which the space is reserved, if it is ASCII. Otherwise returns false, and leaves the size
+     * unchanged.
      */
     private boolean ascii(String text) {
         byte[] target = buffer;
@@ -147,7 +148,7 @@ public final class ByteWriter {
         return true;
     }
 
-    /** The text in UTF-8 alone, without a length. */
+    /** Writes the string in UTF-8, without a length. */
     ByteWriter rawText(String text) {
         if (text.length() >= LONG_TEXT) {
             return bytes(Utf8.encode(text));
@@ -160,14 +161,14 @@ public final class ByteWriter {
         return this;
     }
 
-    /** A number in decimal digits. */
+    /** Writes a number in decimal digits. */
     ByteWriter decimal(long number) {
         reserve(DECIMAL_MAX);
         byte[] target = buffer;
         if (number < 0) {
             target[size++] = '-';
         }
-        // Counts with negative numbers, which have one more.
+        // Computes with negative numbers, because their range is greater by one.
         long rest = number < 0 ? number : -number;
         int digits = 1;
         for (long bound = -10; digits < 19 && rest <= bound; bound *= 10) {
@@ -180,14 +181,14 @@ public final class ByteWriter {
         return this;
     }
 
-    /** What was written, as a string: it must be valid UTF-8. */
+    /** Returns the written bytes as a string. They must be valid UTF-8. */
     String toText() {
         return Utf8.isAscii(buffer, 0, size)
                 ? new String(buffer, 0, size, StandardCharsets.ISO_8859_1)
                 : new String(buffer, 0, size, StandardCharsets.UTF_8);
     }
 
-    /** One code point in UTF-8. */
+    /** Writes one code point in UTF-8. */
     ByteWriter codePoint(int point) {
         if (point < 0x80) {
             return u8(point);
@@ -196,17 +197,17 @@ public final class ByteWriter {
         return bytes(encoded, 0, Utf8.encodePoint(point, encoded));
     }
 
-    /** The number of bytes written since the start or {@link #clear()}. */
+    /** Returns the number of bytes written since the start or {@link #clear()}. */
     public int size() {
         return size;
     }
 
-    /** A copy of what was written. */
+    /** Returns a copy of the written bytes. */
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** Copies what was written into an array, which must have space for it. */
+    /** Copies the written bytes into an array, which must have space for them. */
     public void copyTo(byte[] target, int offset) {
         System.arraycopy(buffer, 0, target, offset, size);
     }
@@ -217,13 +218,13 @@ public final class ByteWriter {
         size = 0;
     }
 
-    /** Discards what was written and keeps the space. */
+    /** Discards the written bytes, and keeps the buffer. */
     public ByteWriter clear() {
         size = 0;
         return this;
     }
 
-    /** Discards what was written behind the position. */
+    /** Discards the bytes from the position on. */
     public ByteWriter truncate(int position) {
         if (position < 0 || position > size) {
             throw new AssertionError("Cannot truncate " + size + " bytes to " + position);
@@ -232,19 +233,20 @@ public final class ByteWriter {
         return this;
     }
 
-    /** The array itself; valid up to {@link #size()} and until the next write. */
+    /** Returns the underlying array, which is valid up to {@link #size()} and until the next write. */
     byte[] buffer() {
         return buffer;
     }
 
-    /** Makes space of so many bytes at the end, whose content is undefined. */
+    /** Appends the given number of bytes, whose values are undefined. */
     void advance(int length) {
         reserve(length);
         size += length;
     }
 
     /**
-     * Moves everything from one position to another, before or behind it; between them are bytes of undefined content.
+     * Moves all bytes from one position on to another position, earlier or later. The bytes of a resulting gap are
+     * undefined.
      */
     void move(int from, int to) {
         int length = size - from;
@@ -266,7 +268,7 @@ public final class ByteWriter {
         if (needed > Integer.MAX_VALUE - 16) {
             throw new MalformedException("The encoded value exceeds 2 GiB");
         }
-        // The slack keeps a few bytes behind one large value from doubling the buffer.
+        // The slack keeps a few bytes after one large value from doubling the buffer.
         long wanted = Math.max(needed + needed / 64, buffer.length * 2L);
         buffer = Arrays.copyOf(buffer, (int) Math.min(wanted, Integer.MAX_VALUE - 16));
     }

@@ -9,8 +9,8 @@ public final class CborReader {
 
     private static final int INDEFINITE = 31;
     /**
-     * Space made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust
-     * the memory.
+     * The greatest initial capacity of a container. Counts are untrusted, and 256 nested containers that each claim the
+     * whole input would exhaust the memory.
      */
     private static final int ROOM_MAX = 64;
 
@@ -54,7 +54,9 @@ public final class CborReader {
         };
     }
 
-    /** Texts and numbers are checked without being decoded. */
+    /**
+     * Validates and skips the next value, and returns its depth. Strings and numbers are checked without being decoded.
+     */
     private int skip() {
         int initial = in.peek();
         int major = initial >> 5;
@@ -101,7 +103,7 @@ public final class CborReader {
         return true;
     }
 
-    /** Whether the byte starts an integer with an argument of at most 32 bits. */
+    /** Returns whether the byte starts an integer with an argument of at most 32 bits. */
     private static boolean isSmallInteger(int initial) {
         return initial >= 0 && initial >> 5 <= CborWriter.NEGATIVE && (initial & 0x1f) <= 26;
     }
@@ -128,9 +130,9 @@ public final class CborReader {
         return Value.of(negative ? -unsigned(argument + 1) : unsigned(argument));
     }
 
-    /** The nearest double to a number of 2^63 or more; 0 stands for 2^64. */
+    /** Returns the nearest double to an unsigned number of 2^63 or more; 0 stands for 2^64. */
     private static double unsigned(long number) {
-        // The lowest bit survives the halving only as "there was more", which is all that rounding asks of it.
+        // The lowest bit survives the halving as a sticky bit, which is all that rounding needs.
         return number == 0 ? TWO_TO_64 : (double) ((number >>> 1) | (number & 1)) * 2;
     }
 
@@ -212,7 +214,7 @@ public final class CborReader {
         return argument;
     }
 
-    /** A length or count of things that each take at least so many bytes of what is left. */
+    /** Reads a length or count of items, each of which takes at least the given number of the remaining bytes. */
     private int length(int info, int bytesEach) {
         long length = argument(info);
         if (length < 0 || length > in.remaining() / bytesEach) {

@@ -96,9 +96,9 @@ final class CborWriter {
     }
 
     /**
-     * The fields' positions (low half) in the order of their encoded keys. An encoded key starts with its length, so
-     * shorter keys come first; among keys of one length the order by code point, which the struct has already, is the
-     * order of the bytes.
+     * Returns the fields' indexes, in the low half of each long, in the order of their encoded keys. An encoded key
+     * starts with its length, so shorter keys come first. Keys of equal length keep the struct's order by code point,
+     * which is the order of their bytes.
      */
     private static long[] byEncodedKey(Value.Struct struct) {
         long[] order = new long[struct.size()];
@@ -114,7 +114,7 @@ final class CborWriter {
     }
 
     private static void text(ByteWriter out, String text) {
-        // Right for ASCII, which nearly all text is.
+        // Assumes ASCII, which nearly all strings are, and rewrites the head otherwise.
         int start = out.size();
         head(out, TEXT, text.length());
         int body = out.size();

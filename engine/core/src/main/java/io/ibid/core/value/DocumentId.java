@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a document within its collection: any value without floats, most often a string or a struct. Two ids
- * are the same when their canonical CBOR is, so the order of a struct's keys does not matter. Sorted as their values
- * are, because stores keep documents in that order.
+ * are equal if their canonical CBOR is, so the order of a struct's keys does not matter. Ids sort as their values do,
+ * and stores keep documents in that order.
  */
 public final class DocumentId implements Comparable<DocumentId> {
 
@@ -17,7 +17,7 @@ public final class DocumentId implements Comparable<DocumentId> {
     public static final int BYTES_MAX =
             (int) QueryThreshold.DOCUMENT_ID_BYTES.range().production();
 
-    /** A string of so many characters is shorter than that, whatever they are. */
+    /** A string of at most this many characters is within {@link #BYTES_MAX}, whatever the characters are. */
     private static final int SHORT_TEXT = BYTES_MAX / 4;
 
     private final Value value;
@@ -30,10 +30,10 @@ public final class DocumentId implements Comparable<DocumentId> {
     }
 
     /**
-     * The id of this value.
+     * Returns the id with this value.
      *
-     * @throws IbidException {@link ErrorCode#STORE_DOCUMENT_ID} when the value cannot be an id: null or missing, a null
-     *     or float anywhere in it, longer than {@link #BYTES_MAX} or nested deeper than {@link Nesting#MAX}
+     * @throws IbidException {@link ErrorCode#STORE_DOCUMENT_ID} if the value is null or missing, contains a null or a
+     *     float, is longer than {@link #BYTES_MAX}, or is nested deeper than {@link Nesting#MAX}
      */
     public static DocumentId of(Value value) {
         if (isShortText(value)) {
@@ -50,26 +50,26 @@ public final class DocumentId implements Comparable<DocumentId> {
         throw new IbidException(ErrorCode.STORE_DOCUMENT_ID, problem);
     }
 
-    /** Whether it is such an id as nearly all are: a string that is not long. */
+    /** Returns whether the value is a short, well-formed string, as nearly all ids are. */
     public static boolean isShortText(Value value) {
         return value instanceof Value.Text(String text) && text.length() <= SHORT_TEXT && Utf8.loneSurrogate(text) < 0;
     }
 
     /**
-     * The id of these canonical bytes, as {@link #bytes} gave them.
+     * Decodes an id from the canonical bytes that {@link #bytes} has returned.
      *
-     * @throws MalformedException when they are anything else
+     * @throws MalformedException for any other bytes
      */
     public static DocumentId ofBytes(byte[] canonical) {
         return read(new ByteReader(canonical), canonical.length);
     }
 
-    /** As {@link #ofBytes} for the next bytes. */
+    /** Like {@link #ofBytes}, for the next bytes of a reader. */
     public static DocumentId read(ByteReader in, int length) {
         return read(in, length, ParseBudget.unlimited());
     }
 
-    /** As {@link #read(ByteReader, int)}, for untrusted bytes. */
+    /** Like {@link #read(ByteReader, int)}, for untrusted bytes. */
     public static DocumentId read(ByteReader in, int length, ParseBudget budget) {
         byte[] canonical = in.bytes(length);
         int head = length == 0 ? -1 : canonical[0] & 0xff;
@@ -81,14 +81,14 @@ public final class DocumentId implements Comparable<DocumentId> {
     }
 
     /**
-     * Reads an {@link #orderedKey} and stops behind it.
+     * Reads an {@link #orderedKey}, and stops after it.
      *
-     * @throws MalformedException when there is none
+     * @throws MalformedException if the next bytes are not the key of an id
      */
     public static DocumentId readOrderedKey(ByteReader in) {
         int start = in.position();
         Value value = OrderedKey.read(in);
-        // A scan reads many keys and asks few ids for their bytes. One that may be too long has to be looked at.
+        // A scan reads many keys and needs the CBOR of few, so only an id that may be too long is encoded here.
         byte[] bytes = in.position() - start <= BYTES_MAX / 2 ? null : Cbor.encode(value);
         return decoded(value, bytes == null ? null : problem(bytes.length), bytes);
     }
@@ -117,7 +117,7 @@ public final class DocumentId implements Comparable<DocumentId> {
                 : contentProblem(value);
     }
 
-    /** What is wrong with the first value that no id can hold, at any depth. */
+    /** Returns the problem with the first part, at any depth, that an id may not contain, or null if there is none. */
     private static @Nullable String contentProblem(Value value) {
         switch (value) {
             case Value.Float ignored -> {
@@ -154,7 +154,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         return value;
     }
 
-    /** The canonical CBOR. The array is shared: do not change it. */
+    /** Returns the canonical CBOR. The array is shared, and must not be changed. */
     public byte[] bytes() {
         byte[] canonical = bytes;
         if (canonical == null) {
@@ -164,7 +164,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         return canonical;
     }
 
-    /** The {@link OrderedKey} of the value. The array is shared: do not change it. */
+    /** Returns the {@link OrderedKey} of the value. The array is shared, and must not be changed. */
     public byte[] orderedKey() {
         byte[] key = orderedKey;
         if (key == null) {
@@ -174,7 +174,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         return key;
     }
 
-    /** By value, see {@link ValueOrder}. */
+    /** Compares by value; see {@link ValueOrder}. */
     @Override
     public int compareTo(DocumentId other) {
         if (this == other) {
@@ -195,7 +195,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         return value instanceof Value.Text text ? text.value().hashCode() : value.hashCode();
     }
 
-    /** For messages: a string as it is, any other id as JSON. */
+    /** Returns the id for messages: a string as it is, and any other id as JSON. */
     @Override
     public String toString() {
         return value instanceof Value.Text text ? text.value() : Json.write(value);

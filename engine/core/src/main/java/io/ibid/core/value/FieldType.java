@@ -1,8 +1,8 @@
 package io.ibid.core.value;
 
 /**
- * The CRDT type of a field. One key of a document may hold a variant of each type side by side; what an undeclared read
- * shows is the variant with the greatest dot, ties in the order of {@link #rank}.
+ * The CRDT type of a field. One key of a document may hold a variant of each type side by side. A read without a type
+ * definition sees the variant with the greatest dot, and {@link #rank} breaks ties.
  */
 public enum FieldType {
     REGISTER(1),
@@ -18,7 +18,8 @@ public enum FieldType {
     }
 
     /**
-     * Breaks ties between variants of equal dot: the greater rank is shown. Also the number on the wire and on disk.
+     * Returns the rank: of two variants with equal dots, the one with the greater rank is visible. The rank is also the
+     * type's number on the wire and on disk.
      */
     public int rank() {
         return rank;

@@ -3,9 +3,9 @@ package io.ibid.core.value;
 import io.ibid.core.platform.DoubleText;
 
 /**
- * How a float is written: the shortest digits that give it back, with a point or an exponent, so that it is never taken
- * for an integer. Plain from 0.00001 up to below 10^16, as people write such numbers ({@code 123456789.125}), beyond
- * that {@code 1.5e20}.
+ * Formats a float with the shortest digits that parse back to it, and with a point or an exponent, so that it is never
+ * read as an integer. Numbers from 0.00001 up to below 10^16 are plain ({@code 123456789.125}), and others have an
+ * exponent ({@code 1.5e20}).
  */
 final class FloatText {
     private static final int PLAIN_EXPONENT_MIN = -5;
@@ -13,7 +13,7 @@ final class FloatText {
 
     private FloatText() {}
 
-    /** @param number finite */
+    /** @param number a finite number */
     static String of(double number) {
         String text = DoubleText.of(number);
         int mark = text.indexOf('E');
@@ -23,7 +23,7 @@ final class FloatText {
         int exponent = Integer.parseInt(text, mark + 1, text.length(), 10);
         boolean negative = text.charAt(0) == '-';
         int first = negative ? 1 : 0;
-        // The JDK writes one digit, a point, and one digit at least.
+        // The JDK writes one digit, a point, and at least one more digit.
         String fraction = text.substring(first + 2, mark);
         String digits = text.charAt(first) + (fraction.equals("0") ? "" : fraction);
         String sign = negative ? "-" : "";

@@ -3,7 +3,9 @@ package io.ibid.core.value;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** One number: checked against the grammar by hand, because the JDK's parsers accept much more than JSON allows. */
+/**
+ * Parses one JSON number. It checks the grammar by hand, because the JDK's parsers accept much more than JSON allows.
+ */
 final class JsonNumber {
 
     private static final double[] POWERS_OF_TEN = {
@@ -19,7 +21,7 @@ final class JsonNumber {
     private int at;
     private String problem = "";
 
-    /** The digits read so far as a number, as long as they are few enough. */
+    /** The digits read so far as a number, as long as they fit a long. */
     private long digits;
 
     private int digitCount;
@@ -31,7 +33,7 @@ final class JsonNumber {
         this.at = start;
     }
 
-    /** The position behind the number, or of the problem. */
+    /** Returns the position after the number, or that of the problem. */
     int position() {
         return at;
     }
@@ -40,7 +42,7 @@ final class JsonNumber {
         return problem;
     }
 
-    /** The number; null when there is a {@link #problem}. */
+    /** Parses the number, and returns null if there is a {@link #problem}. */
     @Nullable
     Value value() {
         boolean negative = is('-');
@@ -86,7 +88,8 @@ final class JsonNumber {
             }
             power += (int) (down ? -exponent : exponent);
         }
-        // Both factors are exact doubles, so the one rounding of the product is the right one (Clinger 1990).
+        // Both factors are exact doubles, so the single rounding of the product gives the correct result (Clinger
+        // 1990).
         if (digitCount <= DIGITS_EXACT_MAX && digits <= 1L << 53 && power >= -22 && power <= 22) {
             double magnitude = power < 0 ? digits / POWERS_OF_TEN[-power] : digits * POWERS_OF_TEN[power];
             return Value.of(negative ? -magnitude : magnitude);
@@ -113,7 +116,7 @@ final class JsonNumber {
         return null;
     }
 
-    /** An integer of so many digits that it may be beyond 64 bits. */
+    /** Parses an integer with so many digits that it may exceed 64 bits. */
     private @Nullable Value longInteger() {
         if (digitCount <= 19) {
             try {

@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A recursive descent over UTF-8 bytes; a String is turned into them first, which costs less than a second parser. */
+/**
+ * Parses JSON by recursive descent over UTF-8 bytes. A String is encoded first, which costs less than a second parser.
+ */
 final class JsonReader {
 
     private final byte[] text;
@@ -46,7 +48,7 @@ final class JsonReader {
         return value;
     }
 
-    /** The next byte that is no white space, which stays unread; -1 at the end. */
+    /** Skips white space, and returns the next byte without consuming it, or -1 at the end. */
     private int next() {
         while (at < end) {
             byte b = text[at];
@@ -179,7 +181,7 @@ final class JsonReader {
         throw error("unterminated string", end);
     }
 
-    /** The length of what stands at a byte that is not printable ASCII. */
+    /** Validates the sequence at a byte that is not printable ASCII, and returns its length. */
     private int sequence(int position) {
         if (text[position] >= 0) {
             throw error("a control character in a string", position);
@@ -213,7 +215,7 @@ final class JsonReader {
         throw error("unterminated string", end);
     }
 
-    /** Appends what an escape stands for, and returns the position behind it. */
+    /** Appends the character of an escape, and returns the position after the escape. */
     private int escape(int backslash, ByteWriter out) {
         int code = backslash + 1 < end ? text[backslash + 1] : -1;
         int plain = switch (code) {
@@ -245,7 +247,7 @@ final class JsonReader {
         throw error("a lone surrogate", backslash);
     }
 
-    /** The number in {@code \}{@code uXXXX}. */
+    /** Parses the number in {@code \}{@code uXXXX}. */
     private int unit(int backslash) {
         int unit = 0;
         for (int i = backslash + 2; i < backslash + 6; i++) {

@@ -6,15 +6,15 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * JSON text in UTF-8. Bytes rather than characters, because that is what leaves the process, and because a document's
- * strings are bytes already: one that needs no escapes is checked eight bytes at a time and copied.
+ * Writes JSON in UTF-8. It writes bytes rather than characters, because output is bytes and so are a stored document's
+ * strings. A string that needs no escapes is checked eight bytes at a time, and copied.
  */
 final class JsonWriter {
 
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
 
-    /** Up to so many characters go one by one; above, the JDK's encoder is faster. */
+    /** Strings up to this length are written character by character. For longer ones the JDK's encoder is faster. */
     private static final int SHORT_MAX = 31;
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -107,7 +107,7 @@ final class JsonWriter {
         text(out, bytes, 0, bytes.length);
     }
 
-    /** A string in UTF-8, which is checked. */
+    /** Writes a string from its UTF-8 bytes, which are validated. */
     static void text(ByteWriter out, byte[] bytes, int offset, int length) {
         if (isPlain(bytes, offset, length)) {
             out.u8('"').bytes(bytes, offset, length).u8('"');
@@ -120,7 +120,7 @@ final class JsonWriter {
         escaped(out, bytes, offset, length);
     }
 
-    /** Whether all bytes are ASCII that stands for itself in a JSON string. */
+    /** Returns whether all bytes are ASCII characters that need no escape in a JSON string. */
     private static boolean isPlain(byte[] bytes, int offset, int length) {
         int end = offset + length;
         int at = offset;
@@ -128,8 +128,8 @@ final class JsonWriter {
             long eight = ArrayViews.getLongLittleEndian(bytes, at);
             long quote = eight ^ '"' * LOW_BITS;
             long backslash = eight ^ '\\' * LOW_BITS;
-            // The high bit of a byte's difference is set when the byte was less; bytes that have it themselves count
-            // anyway.
+            // A subtraction sets a byte's high bit if the byte was less than the subtrahend. Bytes whose own high bit
+            // is set are special anyway.
             long special = (eight - ' ' * LOW_BITS) | (quote - LOW_BITS) | (backslash - LOW_BITS) | eight;
             if ((special & HIGH_BITS) != 0) {
                 return false;

@@ -4,7 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
 /**
- * Bytes or text from outside are not what their format demands. The only exception a decoder of this package throws.
+ * Thrown if input does not have the required format. It is the only exception that a decoder of this package throws.
  */
 public sealed class MalformedException extends IbidException permits ParseLimitException {
     private static final long serialVersionUID = 1L;

@@ -4,12 +4,12 @@ import io.ibid.core.platform.ArrayViews;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Field names recur in every document, so the decoders share those they met recently: it saves making them, and a
- * thousand decoded documents hold each name once. A name of up to 24 bytes is known by three longs, whose comparison
- * replaces a loop.
+ * Interns field names. They recur in every document, so the decoders share the recent ones: that saves creating them,
+ * and a thousand decoded documents hold each name once. A name of up to 24 bytes is identified by three longs, whose
+ * comparison replaces a loop.
  *
- * <p>A fixed table without locks: threads may overwrite each other's entries, and as entries are immutable the worst
- * outcome is that one is made again. Only speed and memory depend on what the table holds.
+ * <p>The table has a fixed size and no locks. Threads may overwrite each other's entries, but entries are immutable, so
+ * at worst one is created again. Only speed and memory depend on the table's contents.
  */
 final class Names {
 
@@ -20,8 +20,8 @@ final class Names {
     private Names() {}
 
     /**
-     * A name and what is known of it: its bytes 0 to 7, 8 to 15 (0 when it has no more than 16) and its last eight (0
-     * when it has no more than eight), and its JSON text with the colon.
+     * A name with its JSON form, including the colon. {@code first} has its bytes 0 to 7, {@code middle} its bytes 8 to
+     * 15 (0 for a name of at most 16 bytes), and {@code last} its last eight (0 for a name of at most 8 bytes).
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(String name, byte[] jsonWithColon, int length, long first, long middle, long last) {
@@ -32,14 +32,14 @@ final class Names {
         }
     }
 
-    /** The name of a range that lies within the array. */
+    /** Returns the name in a range that lies within the array. */
     static String of(byte[] bytes, int offset, int length) {
         return length > LENGTH_MAX
                 ? Utf8.decode(bytes, offset, length)
                 : entry(bytes, offset, length, prefix(bytes, offset, length)).name;
     }
 
-    /** As {@link #of}. The budget pays for the name's field, and for the name unless it is shared. */
+    /** Like {@link #of}, but charges the budget for the field, and for the name unless it is shared. */
     static String ofField(byte[] bytes, int offset, int length, ParseBudget budget) {
         budget.charge(ParseBudget.FIELD_BYTES);
         if (length > LENGTH_MAX) {
@@ -49,7 +49,7 @@ final class Names {
         return entry(bytes, offset, length, prefix(bytes, offset, length), budget).name;
     }
 
-    /** The entry of a range that lies within the array, whose {@link #prefix} the caller has at hand. */
+    /** Returns the entry for a range that lies within the array, whose {@link #prefix} the caller has computed. */
     static Entry entry(byte[] bytes, int offset, int length, long prefix) {
         return entry(bytes, offset, length, prefix, null);
     }
@@ -79,8 +79,8 @@ final class Names {
     }
 
     /**
-     * The first eight bytes of a range, filled up with zeros, as a number whose unsigned order is theirs: when two
-     * differ, so do the names, and in the same direction.
+     * Returns the first eight bytes of a range, padded with zeros, as an unsigned number. If two prefixes differ, they
+     * give the order of the names.
      */
     static long prefix(byte[] bytes, int offset, int length) {
         if (offset <= bytes.length - 8) {

@@ -3,8 +3,8 @@ package io.ibid.core.value;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * How deep arrays and structs may stand in each other. Every decoder refuses more, so that hostile input cannot exhaust
- * the stack, and every encoder too, so that nothing is written that no one could read back.
+ * Limits the nesting of arrays and structs. Every decoder rejects deeper values, so that hostile input cannot exhaust
+ * the stack. Every encoder does too, so that nothing is written that could not be read back.
  */
 public final class Nesting {
 
@@ -17,7 +17,7 @@ public final class Nesting {
 
     private Nesting() {}
 
-    /** The depth of a value. Looks no further than one level below {@link #MAX}, so it is safe for any value. */
+    /** Returns the depth of a value. It descends at most one level beyond {@link #MAX}, so it is safe for any value. */
     public static int depth(Value value) {
         return depth(value, MAX + 1);
     }
@@ -45,7 +45,7 @@ public final class Nesting {
         return deepest + 1;
     }
 
-    /** The depth one level further in; refuses to go below {@link #MAX}. */
+    /** Returns the depth of the next level, and rejects one beyond {@link #MAX}. */
     static int enter(int depth) {
         if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
             throw new MalformedException(

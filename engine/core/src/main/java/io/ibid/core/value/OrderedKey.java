@@ -4,23 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values as bytes that sort like the values: comparing two keys as unsigned bytes gives {@link ValueOrder#compare}.
- * What index entries and document keys are made of.
+ * Encodes values as bytes that sort like the values: comparing two keys as unsigned bytes gives
+ * {@link ValueOrder#compare}. Index entries and document keys are built from such keys.
  *
- * <p>A key is a <em>body</em>, which orders, and a <em>suffix</em>, which restores. Two values that compare as equal
- * have the same body; {@code 1} and {@code 1.0} differ in the suffix only, which says of each number that could be
- * either whether it was a float. Bodies and whole keys are both prefix-free, so that keys can be followed by anything,
- * and all entries of the values equal to {@code x} are those that start with the body of {@code x}.
+ * <p>A key is a <em>body</em>, which determines the order, and a <em>suffix</em>, which restores the exact value. Two
+ * values that compare as equal have the same body. So {@code 1} and {@code 1.0} differ only in the suffix, which
+ * records for each number that could be an integer or a float which one it is. Bodies and whole keys are both
+ * prefix-free. So a key can be followed by any bytes, and the entries of the values equal to {@code x} are exactly
+ * those that start with the body of {@code x}.
  *
- * <p>A body is a tag byte in the order of kinds, then: text and binary as they are up to a zero byte, with the bytes 0
- * and 1 escaped as 1 1 and 1 2; arrays as their elements up to a zero byte; structs as name and value in turn up to a
- * zero byte. For a number see {@link OrderedNumber}.
+ * <p>A body begins with a tag byte, in the order of the types. A string or binary value follows with its bytes and a
+ * zero byte, with the bytes 0 and 1 escaped as 1 1 and 1 2. An array follows with its elements and a zero byte, and a
+ * struct with its names and values alternating and a zero byte. For numbers see {@link OrderedNumber}.
  */
 public final class OrderedKey {
 
     private OrderedKey() {}
 
-    /** The key of a value; MISSING has one too, but not inside an array or struct. */
+    /** Returns the key of a value. MISSING has a key too, but not inside an array or struct. */
     public static byte[] encode(Value value) {
         byte[] text = value instanceof Value.Text plain ? ofAscii(plain.value()) : null;
         if (text != null) {
@@ -38,14 +39,14 @@ public final class OrderedKey {
         writer.suffix();
     }
 
-    /** Appends the body only: what all values have in common that compare as equal to this one. */
+    /** Appends only the body, which is the same for all values that compare as equal. */
     public static void appendBody(ByteWriter out, Value value) {
         new OrderedKeyWriter(out).top(value);
     }
 
     /**
-     * The first eight bytes of the body, filled up with zeros, as an unsigned number: where two differ, the values do,
-     * in the same direction. Of an array or a struct less than that.
+     * Returns the first eight bytes of the body, padded with zeros, as an unsigned number. If two prefixes differ, they
+     * give the order of the values. For an array or a struct, the prefix has only the tag.
      */
     public static long prefix(Value value) {
         return switch (value) {
@@ -56,7 +57,9 @@ public final class OrderedKey {
         };
     }
 
-    /** The key of a string as nearly all ids are; null unless it is ASCII and needs no escapes. */
+    /**
+     * Returns the key of a string, which nearly all ids are, or null unless the string is ASCII and needs no escapes.
+     */
     private static byte @Nullable [] ofAscii(String text) {
         byte[] key = new byte[text.length() + 2];
         key[0] = OrderedKeyWriter.TEXT;
@@ -90,9 +93,9 @@ public final class OrderedKey {
     }
 
     /**
-     * Appends one key for several values, which sorts by the first, then by the second and so on: the bodies, then one
-     * suffix for all. Keys of the same number of values are prefix-free; the body of a shorter tuple is a prefix of
-     * those it begins.
+     * Appends one key for several values, which sorts by the first value, then by the second and so on. The key has all
+     * bodies, and then one suffix. Keys with the same number of values are prefix-free, and the body of a shorter tuple
+     * is a prefix of the tuples that begin with it.
      */
     public static void appendTuple(ByteWriter out, List<? extends Value> values) {
         OrderedKeyWriter writer = new OrderedKeyWriter(out);
@@ -101,15 +104,15 @@ public final class OrderedKey {
     }
 
     /**
-     * Reads one key and stops behind it.
+     * Reads one key, and stops after it.
      *
-     * @throws MalformedException when the bytes do not start with a key as {@link #append} writes it
+     * @throws MalformedException if the bytes do not start with a key as {@link #append} writes it
      */
     public static Value read(ByteReader in) {
         return new OrderedKeyReader(in).single();
     }
 
-    /** Reads the key of so many values. */
+    /** Reads the key of a tuple of {@code count} values. */
     public static List<Value> readTuple(ByteReader in, int count) {
         return new OrderedKeyReader(in).tuple(count);
     }

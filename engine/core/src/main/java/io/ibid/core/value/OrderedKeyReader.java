@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads keys back. The kinds of the numbers stand behind the body, so it is read with every shared number as an integer
- * first; only when the suffix names a float is the value made again.
+ * Decodes ordered keys. The types of the numbers are in the suffix, after the body. So the body is first read with
+ * every number that could be an integer as an integer, and the value is rebuilt only if the suffix names a float.
  */
 final class OrderedKeyReader {
 
@@ -25,7 +25,7 @@ final class OrderedKeyReader {
         return values;
     }
 
-    /** A key of one value, mostly a string, which has no suffix. */
+    /** Reads the key of one value, which is usually a string and then has no suffix. */
     Value single() {
         Value value = top();
         if (kindBits == 0) {
@@ -36,14 +36,14 @@ final class OrderedKeyReader {
         return values.getFirst();
     }
 
-    /** One body whose suffix is all zeros, up to the end. */
+    /** Reads one body whose suffix is all zeros, and which must end the input. */
     Value last() {
         Value value = top();
         in.expectEnd();
         return value;
     }
 
-    /** As {@link #tuple}, with the suffix from elsewhere, where no bytes stand for zeros. */
+    /** Like {@link #tuple}, but with a suffix that is stored separately. An empty suffix stands for all zeros. */
     List<Value> tuple(int count, byte[] suffix) {
         List<Value> values = bodies(count);
         if (suffix.length > 0) {
@@ -160,7 +160,7 @@ final class OrderedKeyReader {
         return Utf8.decode(bytes.buffer(), 0, bytes.size());
     }
 
-    /** Whether one of eight bytes is below 2: the end of a string or an escape. */
+    /** Returns whether one of eight bytes is below 2, and so is the end of a string or an escape. */
     private static boolean hasMark(long bytes) {
         return ((bytes - 0x0202020202020202L) & ~bytes & 0x8080808080808080L) != 0;
     }
@@ -179,7 +179,7 @@ final class OrderedKeyReader {
         return bytes;
     }
 
-    /** Turns those shared numbers into floats that the suffix names, in the order in which they were written. */
+    /** Converts the numbers that the suffix marks to floats, in the order in which they were written. */
     private static final class Kinds {
         private final byte[] bits;
         private int position;

@@ -21,7 +21,10 @@ final class OrderedKeyWriter {
     static final int NULL = 0x50;
     static final int MISSING = 0x51;
 
-    /** Kinds of a zero, which has two floats; of any other shared number: 0 integer, 1 float. */
+    /**
+     * The suffix bits of a zero, which has two floats. Any other shared number has one bit: 0 for an integer, 1 for a
+     * float.
+     */
     static final int ZERO_INTEGER = 0b00;
 
     static final int ZERO_FLOAT = 0b10;
@@ -48,12 +51,12 @@ final class OrderedKeyWriter {
         kinds.appendTo(out);
     }
 
-    /** What {@link #suffix} appends; empty when all bits are zero. */
+    /** Returns the bytes that {@link #suffix} appends, or an empty array if all bits are zero. */
     byte[] kinds() {
         return kinds.isZero() ? NO_KINDS : kinds.toByteArray();
     }
 
-    /** The body of a string in UTF-8. */
+    /** Writes the body of a string from its UTF-8 bytes. */
     void utf8(byte[] bytes, int from, int to) {
         out.u8(TEXT);
         for (int i = from; i < to; i++) {
@@ -154,7 +157,7 @@ final class OrderedKeyWriter {
         out.u8(END);
     }
 
-    /** Bits, first bit highest, padded with zeros to whole bytes; no bytes for no bits. */
+    /** Collects bits, most significant first, and pads them with zeros to whole bytes. No bits give no bytes. */
     private static final class BitWriter {
         private long open;
         private int openBits;
@@ -170,7 +173,7 @@ final class OrderedKeyWriter {
             openBits += count;
         }
 
-        /** Moves the whole bytes out, and leaves less than one. */
+        /** Moves the whole bytes to the buffer, and leaves fewer than eight bits pending. */
         private void spill() {
             if (full == EMPTY) {
                 full = new ByteWriter();

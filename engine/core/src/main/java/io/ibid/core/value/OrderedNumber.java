@@ -1,14 +1,14 @@
 package io.ibid.core.value;
 
 /**
- * Integers and floats in one order over bytes, exact for both.
+ * Encodes integers and floats as bytes in one order that is exact for both.
  *
- * <p>A number is its sign and a binary fraction {@code 1.mmm * 2^e}. The tag byte gives NaN, negative, zero or
- * positive. For the two with a magnitude follow the bits of a double, only that the mantissa may be longer: 11 bits of
- * biased exponent (0 for subnormal numbers), then as many bits of mantissa as it takes, 52 for any double and 62 for
- * any integer. They go out seven to a byte, the lowest bit of each byte saying that more follow, and stop at the last
- * bit that is set. So 5 takes two bytes, a millisecond timestamp seven or eight. A negative number has all its bits
- * inverted.
+ * <p>A number is a sign and a binary fraction {@code 1.mmm * 2^e}. The tag byte distinguishes NaN, negative, zero and
+ * positive. A negative or positive number continues with the bits of a double, except that the mantissa may be longer:
+ * 11 bits of biased exponent (0 for subnormal numbers), and then up to 52 bits of mantissa for a double, or 62 for an
+ * integer. Each byte holds seven of these bits, and its lowest bit is set if more bytes follow. The encoding stops at
+ * the last bit that is set. So 5 takes two bytes, and a millisecond timestamp seven or eight. A negative number has all
+ * its bits inverted.
  */
 final class OrderedNumber {
 
@@ -18,7 +18,7 @@ final class OrderedNumber {
 
     private OrderedNumber() {}
 
-    /** Whether the number is one that integers and floats share: with at most 53 significant bits. */
+    /** Returns whether both an integer and a float can hold the number, which needs at most 53 significant bits. */
     static boolean isShared(long number) {
         long magnitude = Math.abs(number); // the smallest long stays as it is, and is one bit
         return number == 0 || 64 - Long.numberOfLeadingZeros(magnitude) - Long.numberOfTrailingZeros(magnitude) <= 53;
@@ -58,7 +58,7 @@ final class OrderedNumber {
         }
     }
 
-    /** Reads a magnitude back: an Int when it is a number that an Int can hold, else a Float. */
+    /** Reads a magnitude, and returns an Int if an Int can hold the number, and otherwise a Float. */
     static Value read(ByteReader in, boolean negative) {
         int mask = negative ? 0xff : 0;
         int exponent = 0;

@@ -2,16 +2,16 @@ package io.ibid.core.value;
 
 import java.util.List;
 
-/** Reads what {@link OrderedTupleWriter} wrote. Stateless. */
+/** Reads the tuples that {@link OrderedTupleWriter} writes. Stateless. */
 public final class OrderedTuple {
 
     private OrderedTuple() {}
 
     /**
-     * Where the body ends that starts at an offset.
+     * Finds the end of the body that starts at an offset.
      *
-     * @return the offset behind it; negative when it was cut off, then its end is {@code -result}
-     * @throws MalformedException when there is none
+     * @return the offset after the body, negated if the body is truncated
+     * @throws MalformedException if no body starts there
      */
     public static int end(byte[] key, int at, boolean descending) {
         int limit = Math.min(key.length, at + OrderedTupleWriter.BODY_BYTES_MAX);
@@ -26,10 +26,10 @@ public final class OrderedTuple {
     }
 
     /**
-     * The values behind an offset, none of which may be cut off.
+     * Decodes the values from an offset on, none of which may be truncated.
      *
-     * @param descending for each of them its direction
-     * @param kinds as {@link OrderedTupleWriter#kinds} gave them
+     * @param descending the direction of each value
+     * @param kinds the result of {@link OrderedTupleWriter#kinds}
      */
     public static List<Value> values(byte[] key, int at, boolean[] descending, byte[] kinds) {
         byte[] bytes = key;
@@ -51,15 +51,15 @@ public final class OrderedTuple {
     }
 
     /**
-     * The value of one body in ascending direction, when {@link OrderedTupleWriter#kinds} of its tuple were none.
+     * Decodes one ascending body of a tuple whose {@link OrderedTupleWriter#kinds} were empty.
      *
-     * @param end where it ends
+     * @param end the offset after the body
      */
     public static Value value(byte[] key, int at, int end) {
         return new OrderedKeyReader(new ByteReader(key, at, end)).last();
     }
 
-    /** Finds ends without decoding; a negative end says that the limit came first. */
+    /** Finds the ends of bodies without decoding them. A negative end means that the limit was reached first. */
     private record BodyScan(byte[] bytes, int limit, int mask) {
 
         private static final int CUT = -1;
@@ -90,7 +90,7 @@ public final class OrderedTuple {
             };
         }
 
-        /** @param more what the lowest bit of a byte is when others follow */
+        /** @param more the lowest bit of a byte that is not the number's last */
         private int number(int start, int more) {
             int at = start;
             while (at < limit && (at(at) & 1) == more) {

@@ -3,16 +3,16 @@ package io.ibid.core.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the key of an index entry: the bodies of several values, each in ascending or descending order, none longer
- * than {@link #BODY_BYTES_MAX}. Read by {@link OrderedTuple}. One use; not for two threads.
+ * Writes the key of an index entry: the bodies of several values, each ascending or descending, and none longer than
+ * {@link #BODY_BYTES_MAX}. {@link OrderedTuple} reads it. One use, on one thread.
  *
- * <p>Descending is the body with all bits inverted: as no body is the beginning of another, that is the reverse order,
- * and still no body is the beginning of another. A body that is too long is cut off. It then ends nowhere, which is how
- * readers notice; it sorts where the whole one would, but next to others that begin like it, in no order among them.
+ * <p>A descending body has all its bits inverted. Because bodies are prefix-free, that reverses the order and keeps
+ * them prefix-free. A body that is too long is truncated, which a reader detects by its missing terminator. A truncated
+ * body sorts where the whole one would, but in no defined order among other bodies with the same prefix.
  */
 public final class OrderedTupleWriter {
 
-    /** What a body may take before it is cut off. */
+    /** The length at which a body is truncated. */
     public static final int BODY_BYTES_MAX = 1024;
 
     private final ByteWriter out;
@@ -26,12 +26,12 @@ public final class OrderedTupleWriter {
         this.bodyBytesMax = bodyBytesMax;
     }
 
-    /** Appends bodies, long ones cut off. */
+    /** Returns a writer that truncates long bodies. */
     public static OrderedTupleWriter cutting(ByteWriter out) {
         return new OrderedTupleWriter(out, BODY_BYTES_MAX);
     }
 
-    /** Appends bodies whole, for comparing: they order exactly. */
+    /** Returns a writer of untruncated bodies, which sort exactly, for comparisons. */
     public static OrderedTupleWriter whole(ByteWriter out) {
         return new OrderedTupleWriter(out, Integer.MAX_VALUE);
     }
@@ -43,7 +43,7 @@ public final class OrderedTupleWriter {
         finish(start, descending);
     }
 
-    /** As {@link #append(Value, boolean)}, null being MISSING. */
+    /** Like {@link #append(Value, boolean)}, with null for MISSING. */
     public void append(@Nullable View value, boolean descending) {
         int start = out.size();
         if (value == null) {
@@ -67,14 +67,14 @@ public final class OrderedTupleWriter {
         }
     }
 
-    /** Whether a body was cut off. */
+    /** Returns whether a body was truncated. */
     public boolean isCut() {
         return isCut;
     }
 
     /**
-     * What tells the values apart that have these bodies, see {@link OrderedKey}; empty for integers and all else but
-     * floats.
+     * Returns the suffix that distinguishes values with these bodies; see {@link OrderedKey}. It is empty unless a
+     * number is a float that an integer could hold too.
      */
     public byte[] kinds() {
         return keys.kinds();

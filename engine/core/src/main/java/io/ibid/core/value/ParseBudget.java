@@ -4,8 +4,8 @@ import io.ibid.core.memory.MemoryAccount;
 
 /**
  * The memory for values that are parsed from untrusted bytes. A value can take fifty times its encoded size, so a limit
- * on the bytes bounds nothing. The parsers charge each value as they make it, and stop with a
- * {@link ParseLimitException}. Confined to one thread at a time.
+ * on the bytes is not enough. The parsers charge each value as they create it, and stop with a
+ * {@link ParseLimitException}. One thread at a time.
  *
  * <p>A budget has a limit of its own, and may draw on a {@link Pool} that bounds concurrent budgets together. Its owner
  * closes it when the values are no longer kept, and may then use it again. The charges are the sizes of objects with
@@ -32,7 +32,9 @@ public final class ParseBudget implements AutoCloseable {
     /** The most that JSON is charged for each of its characters. */
     public static final int JSON_GROWTH_MAX = 32;
 
-    /** What a request or a session gets without asking its pool, so that large inputs never delay small ones. */
+    /**
+     * The bytes that a request or a session gets without asking its pool, so that large inputs never delay small ones.
+     */
     public static final int UNPOOLED_BYTES = 64 << 10;
 
     /**
@@ -76,19 +78,20 @@ public final class ParseBudget implements AutoCloseable {
         this.grantedBytes = this.unpooledBytes;
     }
 
-    /** A budget without a pool, which need not be closed. */
+    /** Returns a budget without a pool, which need not be closed. */
     public static ParseBudget upTo(String subject, long limitBytes) {
         return new ParseBudget(subject, limitBytes, limitBytes, Pool.UNBOUNDED);
     }
 
-    /** For trusted bytes, and for those that were charged before. */
+    /** Returns a budget for trusted bytes, and for bytes whose values have already been charged. */
     public static ParseBudget unlimited() {
         return upTo("the input", Long.MAX_VALUE);
     }
 
     /**
-     * A budget that draws on the share of an account, together with those of all other databases. A small share is
-     * doubled, and full caches do not reduce it: a peer that cannot parse a valid message cannot sync at all.
+     * Returns a budget that draws on the share of an account, which the budgets of all databases have in common. A
+     * small share is doubled, and full caches do not reduce it, because a peer that cannot parse a valid message cannot
+     * sync at all.
      *
      * @param leastBytes the limit in even the smallest heap
      */
@@ -108,7 +111,7 @@ public final class ParseBudget implements AutoCloseable {
         });
     }
 
-    /** @throws ParseLimitException if the limit or the pool refuses the bytes, which are then not charged */
+    /** @throws ParseLimitException if the bytes exceed the limit or the pool, in which case they are not charged */
     public void charge(long bytes) {
         long total = usedBytes + bytes;
         if (total > grantedBytes) {
@@ -117,7 +120,7 @@ public final class ParseBudget implements AutoCloseable {
         usedBytes = total;
     }
 
-    /** Asks for an eighth more than it needs, so that a large input asks its pool some dozens of times. */
+    /** Reserves an eighth more than is needed, so that even a large input calls its pool only some dozens of times. */
     private void grow(long total) {
         if (total > limitBytes) {
             throw new ParseLimitException(
@@ -145,7 +148,7 @@ public final class ParseBudget implements AutoCloseable {
         return usedBytes;
     }
 
-    /** Takes back an earlier charge, and returns to the pool what is not used. */
+    /** Cancels an earlier charge, and returns the unused bytes to the pool. */
     public void refund(long bytes) {
         if (bytes > usedBytes) {
             throw new AssertionError("a refund of " + bytes + " bytes for " + subject + ", which has " + usedBytes);
@@ -158,7 +161,7 @@ public final class ParseBudget implements AutoCloseable {
         }
     }
 
-    /** Takes back all charges. */
+    /** Cancels all charges. */
     @Override
     public void close() {
         refund(usedBytes);

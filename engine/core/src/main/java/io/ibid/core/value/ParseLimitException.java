@@ -11,7 +11,7 @@ public final class ParseLimitException extends MalformedException {
         this.isTemporary = isTemporary;
     }
 
-    /** Whether other work holds the memory, so that the same input may be accepted later. */
+    /** Returns whether other work holds the memory, so that the same input may be accepted later. */
     public boolean isTemporary() {
         return isTemporary;
     }

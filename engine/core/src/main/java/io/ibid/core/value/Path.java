@@ -37,12 +37,12 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return keys.size();
     }
 
-    /** The key at a depth, from 0. */
+    /** Returns the key at a depth, counted from 0. */
     public String key(int index) {
         return keys.get(index);
     }
 
-    /** The characters of the keys, and one more for the length of each. */
+    /** Returns the number of characters in the keys, plus one for the length of each key. */
     public long chars() {
         long chars = 0;
         for (int i = 0; i < keys.size(); i++) {
@@ -80,7 +80,8 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return Integer.compare(keys.size(), other.keys.size());
     }
 
-    // Written out: the methods that the JVM makes for a record and a list are slow until they are fully compiled.
+    // Written by hand, because the JVM's generated methods for a record and a list are slow until they are fully
+    // compiled.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof Path that && keys.size() == that.keys.size() && startsWith(that));

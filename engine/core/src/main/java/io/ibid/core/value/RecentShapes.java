@@ -18,7 +18,7 @@ public final class RecentShapes {
         return shapes.get(index);
     }
 
-    /** Makes the shape the latest. */
+    /** Makes the shape the most recent one. */
     public void use(Shape shape) {
         if (shapes.indexOf(shape) != 0) {
             if (!shapes.remove(shape) && shapes.size() == SIZE) {
@@ -28,7 +28,7 @@ public final class RecentShapes {
         }
     }
 
-    /** As {@link Shape#of(List)}, but returns the same object for the same paths while it is recent. */
+    /** Like {@link Shape#of(List)}, but returns the same instance for the same paths while that shape is recent. */
     public @Nullable Shape of(List<Path> paths) {
         Shape found = null;
         for (int i = 0; i < shapes.size() && found == null; i++) {

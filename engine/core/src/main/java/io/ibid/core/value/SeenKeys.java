@@ -4,8 +4,9 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * Tells where a long sequence has named a document last, at eight bytes a document: an open table of hashes and
- * positions. The names stay in the sequence, and are read again where hashes are equal. Confined to one use.
+ * Finds the last position at which a long sequence has named a key. It is an open hash table of hashes and positions,
+ * with eight bytes a slot. The keys stay in the sequence, and are read from it again if their hashes are equal. One
+ * use.
  */
 public final class SeenKeys<K> {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -24,7 +25,7 @@ public final class SeenKeys<K> {
         this.keyAt = keyAt;
     }
 
-    /** Gives the position at which the document stood before; negative for none. */
+    /** Records a key's position, and returns its previous position, or a negative number if the key is new. */
     public int put(K key, int position) {
         if (size * 2 >= table.length) {
             grow();
@@ -48,12 +49,12 @@ public final class SeenKeys<K> {
         return number & table.length - 1;
     }
 
-    /** The memory of the table. */
+    /** Returns the heap size of the table. */
     public long memoryBytes() {
         return (long) table.length * Long.BYTES;
     }
 
-    /** A hash that spreads similar ids well. */
+    /** Returns a hash that spreads similar ids well. */
     public static int hash(int seed, DocumentId id) {
         long hash = FNV_OFFSET ^ seed;
         for (byte b : id.bytes()) {

@@ -4,15 +4,15 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Where to get SHA-256. To find it among the providers of the platform takes longer than to hash a few bytes, so it is
- * done once.
+ * Supplies SHA-256 digests. Looking the algorithm up among the platform's providers takes longer than hashing a few
+ * bytes, so it is done once.
  */
 public final class Sha256 {
     private static final MessageDigest UNUSED = find();
 
     private Sha256() {}
 
-    /** A new digest. */
+    /** Returns a new digest. */
     public static MessageDigest digest() {
         try {
             return (MessageDigest) UNUSED.clone();

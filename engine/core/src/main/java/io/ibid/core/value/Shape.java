@@ -16,9 +16,9 @@ public final class Shape {
     private final long pathChars;
 
     /**
-     * One map.
+     * The fields of one map.
      *
-     * @param names in the binary form, which is the length and then UTF-8
+     * @param names the names in the binary form, which is the length and then UTF-8
      * @param maps for each name its map, or null for a leaf
      */
     @SuppressWarnings("ArrayRecordComponent")
@@ -34,7 +34,10 @@ public final class Shape {
         this.pathChars = chars;
     }
 
-    /** The shape with these leaves. Returns null unless the paths ascend, none is empty, and none leads to another. */
+    /**
+     * Returns the shape with these leaves, or null unless the paths ascend, none is empty, and none is a prefix of
+     * another.
+     */
     public static @Nullable Shape of(List<Path> paths) {
         Path previous = null;
         for (Path path : paths) {
@@ -48,8 +51,8 @@ public final class Shape {
     }
 
     /**
-     * The shape of a stored map. Returns null if it has more leaves than this, or a leaf that is no register, or names
-     * out of order.
+     * Returns the shape of a stored map, or null if it has more than {@code leavesMax} leaves, a leaf that is not a
+     * register, or names out of order.
      */
     public static @Nullable Shape of(View map, int leavesMax) {
         List<Path> paths = new ArrayList<>();
@@ -71,7 +74,7 @@ public final class Shape {
         return true;
     }
 
-    /** The map of the paths [from, to), which agree in their first {@code depth} keys. */
+    /** Builds the map of the paths [from, to), which share their first {@code depth} keys. */
     private Fields fields(int from, int to, int depth) {
         byte[][] names = new byte[to - from][];
         @Nullable Fields[] maps = new Fields[to - from];
@@ -90,17 +93,17 @@ public final class Shape {
         return new Fields(Arrays.copyOf(names, count), Arrays.copyOf(maps, count));
     }
 
-    /** The paths of the leaves, ascending. */
+    /** Returns the paths of the leaves, ascending. */
     public List<Path> paths() {
         return paths;
     }
 
-    /** The sum of {@link Path#chars} over the leaves. */
+    /** Returns the sum of {@link Path#chars} over the leaves. */
     public long pathChars() {
         return pathChars;
     }
 
-    /** Whether a field is a map. */
+    /** Returns whether any field is a map. */
     public boolean isNested() {
         for (Fields map : root.maps) {
             if (map != null) {
@@ -113,8 +116,8 @@ public final class Shape {
     /**
      * Appends the deterministic CBOR of each leaf of a stored map, with the checks of {@link View#toValue}.
      *
-     * @param ends takes the size of {@code out} after each leaf
-     * @return false if the map has another shape; some leaves may have been appended then
+     * @param ends receives the size of {@code out} after each leaf
+     * @return false if the map has another shape, in which case some leaves may have been appended
      */
     public boolean toCbor(View map, ByteWriter out, int[] ends) {
         return toCbor(root, map.buffer(), map.start(), map.end(), out, ends, 0) >= 0;
@@ -150,7 +153,10 @@ public final class Shape {
         return leaf;
     }
 
-    /** Returns false if the value in the range is no register. ASCII strings and numbers are not decoded. */
+    /**
+     * Converts one register, or returns false if the value in the range is not a register. ASCII strings and numbers
+     * are not decoded.
+     */
     private static boolean registerToCbor(byte[] bytes, int at, int limit, ByteWriter out) {
         Tag tag = Tag.BY_NUMBER[BinaryLayout.tagByte(bytes, at, limit) & BinaryLayout.TAG_MASK];
         if (tag == Tag.TEXT) {
@@ -177,10 +183,7 @@ public final class Shape {
         return true;
     }
 
-    /**
-     * Writes the map of this shape whose leaves follow each other in the input, each as deterministic CBOR that was
-     * validated.
-     */
+    /** Writes a map of this shape. Its leaves follow each other in the input, each as validated deterministic CBOR. */
     public void toBinary(ByteReader cbor, BinaryWriter out) {
         toBinary(root, new CborReader(cbor, ParseBudget.unlimited()), out);
     }

@@ -1,8 +1,8 @@
 package io.ibid.core.value;
 
 /**
- * What a value in the binary form is. The numbers are on disk (docs/internals/encodings.md) and never change their
- * meaning.
+ * The type of a value in the binary form. The ordinals are stored on disk (docs/internals/encodings.md), and must never
+ * change.
  */
 public enum Tag {
     NULL(FieldType.REGISTER),

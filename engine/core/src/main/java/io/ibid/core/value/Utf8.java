@@ -4,9 +4,9 @@ import io.ibid.core.platform.ArrayViews;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Strict UTF-8. The JDK's own conversions replace what is malformed by a question mark; here two different inputs must
- * never become the same text, so malformed bytes and lone surrogates are refused. ASCII, which nearly all names and
- * most strings are, never leaves the fast path.
+ * Strict UTF-8. The JDK's own conversions silently replace malformed input. Here two different inputs must never become
+ * the same string, so malformed bytes and lone surrogates are rejected. ASCII, which nearly all names and most strings
+ * are, always takes the fast path.
  */
 final class Utf8 {
 
@@ -31,7 +31,7 @@ final class Utf8 {
         return true;
     }
 
-    /** The text of a range that lies within the array. */
+    /** Decodes a range that lies within the array. */
     @SuppressWarnings("deprecation") // the only constructor that copies the bytes and asks nothing
     static String decode(byte[] bytes, int offset, int length) {
         if (isAscii(bytes, offset, length)) {
@@ -48,7 +48,7 @@ final class Utf8 {
         }
     }
 
-    /** The position of the first byte that does not belong to well-formed UTF-8 (Unicode, table 3-7), or -1. */
+    /** Returns the position of the first byte that is not part of well-formed UTF-8 (Unicode, table 3-7), or -1. */
     static int firstInvalid(byte[] bytes, int offset, int end) {
         int at = offset;
         while (at < end) {
@@ -61,7 +61,7 @@ final class Utf8 {
         return -1;
     }
 
-    /** The length of the well-formed sequence that starts here, or 0. */
+    /** Returns the length of the well-formed sequence that starts at this position, or 0. */
     static int sequenceLength(byte[] bytes, int at, int end) {
         int lead = bytes[at];
         if (lead >= 0) {
@@ -76,7 +76,7 @@ final class Utf8 {
             return 0;
         }
         int second = bytes[at + 1] & 0xff;
-        // The second byte's range excludes overlong forms, surrogates and what lies above U+10FFFF.
+        // The second byte's range excludes overlong forms, surrogates and code points above U+10FFFF.
         int low = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
         int high = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
         if (second < low || second > high) {
@@ -90,7 +90,7 @@ final class Utf8 {
         return length;
     }
 
-    /** The number of bytes of a string in UTF-8. */
+    /** Returns the length of a string in UTF-8. */
     static int length(String text) {
         int chars = text.length();
         int length = chars;
@@ -110,7 +110,7 @@ final class Utf8 {
         return length;
     }
 
-    /** Writes a string whose bytes are known to fit; returns the position behind it. */
+    /** Encodes a string into an array that has space for it, and returns the position after it. */
     static int encode(String text, byte[] target, int offset) {
         int chars = text.length();
         int at = offset;
@@ -163,7 +163,7 @@ final class Utf8 {
         return false;
     }
 
-    /** The position of the first surrogate that is not one of a pair, or -1. */
+    /** Returns the position of the first surrogate that is not part of a pair, or -1. */
     static int loneSurrogate(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -223,7 +223,7 @@ final class Utf8 {
         return end - at;
     }
 
-    /** Writes one code point, a surrogate like any other; returns the number of bytes, at most 4. */
+    /** Encodes one code point, even a surrogate, and returns the number of bytes, which is at most 4. */
     static int encodePoint(int point, byte[] target) {
         if (point < 0x80) {
             target[0] = (byte) point;

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One immutable value of the data model: what a field holds, an argument carries or an expression yields.
+ * One immutable value of the data model, as a field holds it, an argument carries it or an expression yields it.
  *
- * <p>{@link Missing} is no content: it is what an expression yields for an absent field and never stands inside a
- * document, an array or a struct that is stored or sent. Integers and floats are distinct types that compare
- * numerically. Struct keys are kept sorted by code point, so that key order never matters and iteration is
- * deterministic. The total order over all values is {@link ValueOrder}; {@code equals} is finer: it tells {@code 1}
- * from {@code 1.0}, as the canonical CBOR bytes do.
+ * <p>{@link Missing} is the result of an expression for an absent field. It never occurs inside a document, an array or
+ * a struct that is stored or sent. Integers and floats are distinct types that compare numerically. Struct keys are
+ * kept sorted by code point, so that key order never matters and iteration is deterministic. The total order over all
+ * values is {@link ValueOrder}. {@code equals} is finer: it distinguishes {@code 1} from {@code 1.0}, as the canonical
+ * CBOR bytes do.
  */
 public sealed interface Value {
 
@@ -100,7 +100,10 @@ public sealed interface Value {
             this.values = values;
         }
 
-        /** Takes over both arrays: the names sorted and distinct, as many values, none of them MISSING. */
+        /**
+         * Returns a struct that takes ownership of both arrays. The names must be sorted and distinct, and no value may
+         * be MISSING.
+         */
         public static Struct ofSorted(String[] names, Value[] values) {
             return names.length == 0 ? EMPTY : new Struct(names, values);
         }
@@ -109,12 +112,12 @@ public sealed interface Value {
             return new Builder(8);
         }
 
-        /** A builder with capacity for so many fields. */
+        /** Returns a builder with capacity for that many fields. */
         public static Builder builder(int capacity) {
             return new Builder(capacity);
         }
 
-        /** A struct of the map's entries, whatever its order; MISSING values are left out. */
+        /** Returns a struct of the map's entries, whatever their order. MISSING values are omitted. */
         public static Struct of(Map<String, ? extends Value> fields) {
             Builder builder = new Builder(fields.size());
             fields.forEach(builder::put);
@@ -137,7 +140,7 @@ public sealed interface Value {
             return values[index];
         }
 
-        /** The position of the field, or a negative number. */
+        /** Returns the index of the field, or a negative number. */
         public int indexOf(String name) {
             int low = 0;
             int high = names.length - 1;
@@ -156,7 +159,7 @@ public sealed interface Value {
             return -low - 1;
         }
 
-        /** A copy with one field added or replaced; MISSING removes it. */
+        /** Returns a copy with one field added or replaced. MISSING removes the field. */
         public Struct with(String name, Value value) {
             Builder copy = builder(size() + 1);
             for (int i = 0; i < size(); i++) {
@@ -165,7 +168,7 @@ public sealed interface Value {
             return copy.put(name, value).build();
         }
 
-        /** The field's value, or {@link Value#MISSING}. */
+        /** Returns the field's value, or {@link Value#MISSING}. */
         public Value get(String name) {
             int index = indexOf(name);
             return index < 0 ? MISSING : values[index];
@@ -198,7 +201,7 @@ public sealed interface Value {
             private Value[] values;
             private int size;
             private boolean sorted = true;
-            /** Whether a struct that was built has the arrays. */
+            /** Whether a built struct owns the arrays, so that they must be copied before the next change. */
             private boolean handedOver;
 
             private Builder(int capacity) {
@@ -213,7 +216,7 @@ public sealed interface Value {
                     values = Arrays.copyOf(values, size * 2 + 4);
                     handedOver = false;
                 }
-                // Input is mostly sorted already; what is not is sorted once, at the end.
+                // Input is usually sorted already. Otherwise it is sorted once, at the end.
                 sorted = sorted
                         && !(value instanceof Missing)
                         && (size == 0 || ValueOrder.compareKeys(names[size - 1], name) < 0);
@@ -223,7 +226,7 @@ public sealed interface Value {
                 return this;
             }
 
-            /** The struct of the fields so far. The builder can continue. */
+            /** Returns the struct of the fields so far. The builder stays usable. */
             public Struct build() {
                 if (!sorted) {
                     sort();

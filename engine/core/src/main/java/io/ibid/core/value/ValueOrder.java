@@ -5,28 +5,31 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The one total order over values (docs/reference/dql.md, "Sort order"): false, true, numbers, binary, text, arrays,
+ * The total order over values (docs/reference/dql.md, "Sort order"): false, true, numbers, binary, strings, arrays,
  * structs, null, missing.
  *
- * <p>Numbers compare by their exact numeric value, whether they are integers or floats: {@code 1 = 1.0} and
- * {@code 2^53 + 1 > 2^53.0}; {@code -0.0 = 0.0}; NaN is below every other number and equal to itself. Text compares by
- * code point, binary by unsigned byte, arrays element by element and then by length, structs as the list of their
- * (name, value) pairs in the order of names. It is coarser than {@code equals}, which tells {@code 1} from {@code 1.0};
- * {@link OrderedKey} is the same order over bytes.
+ * <p>Numbers compare by their exact numeric value, whether they are integers or floats: {@code 1 = 1.0},
+ * {@code 2^53 + 1 > 2^53.0} and {@code -0.0 = 0.0}. NaN is below every other number, and equal to itself. Strings
+ * compare by code point, and binary values by unsigned byte. Arrays compare element by element and then by length, and
+ * structs as the list of their (name, value) pairs in the order of names. The order is coarser than {@code equals},
+ * which distinguishes {@code 1} from {@code 1.0}. {@link OrderedKey} is the same order over bytes.
  */
 public final class ValueOrder {
 
-    /** {@link #compare}. Values it calls equal need not be {@code equals}. */
+    /** The order of {@link #compare}. Values that are equal in it need not be {@code equals}. */
     public static final Comparator<Value> TOTAL = ValueOrder::compare;
 
-    /** Names by code point, which is also the order of their UTF-8 bytes. */
+    /** Orders names by code point, which is also the order of their UTF-8 bytes. */
     public static final Comparator<String> KEYS = ValueOrder::compareKeys;
 
     private static final double TWO_TO_63 = 0x1p63;
 
     private ValueOrder() {}
 
-    /** Negative, zero or positive, as the first value is less than, equal to or greater than the second. */
+    /**
+     * Returns a negative number, zero or a positive number, as the first value is less than, equal to or greater than
+     * the second.
+     */
     public static int compare(Value a, Value b) {
         if (a == b) {
             return 0;
@@ -46,14 +49,14 @@ public final class ValueOrder {
     }
 
     /**
-     * Whether two values are the same content: equal canonical CBOR. Finer than the order: an integer never equals a
-     * float.
+     * Returns whether two values have equal canonical CBOR. That is finer than the order, because an integer never
+     * equals a float.
      */
     public static boolean canonicallyEqual(Value a, Value b) {
         return a.equals(b);
     }
 
-    /** A hash that is equal for values that compare as equal, for grouping by value. */
+    /** Returns a hash that is equal for values that compare as equal, for grouping by value. */
     public static int hash(Value value) {
         return switch (value) {
             case Value.Int number -> Long.hashCode(number.value());
@@ -81,7 +84,7 @@ public final class ValueOrder {
         };
     }
 
-    /** The place of a value's kind in the order; both kinds of numbers share one, and so do both booleans. */
+    /** Returns the rank of a value's type in the order. Integers and floats share one rank, and so do both booleans. */
     static int rank(Value value) {
         return switch (value) {
             case Value.Bool ignored -> 0;
@@ -149,7 +152,7 @@ public final class ValueOrder {
             char x = a.charAt(i);
             char y = b.charAt(i);
             if (x != y) {
-                // A surrogate belongs to a code point above every other char, though its own number is below U+E000.
+                // A surrogate belongs to a code point above every other char, although its own number is below U+E000.
                 boolean xHigh = Character.isSurrogate(x);
                 return xHigh == Character.isSurrogate(y) ? Character.compare(x, y) : xHigh ? 1 : -1;
             }

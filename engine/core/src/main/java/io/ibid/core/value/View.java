@@ -4,12 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value in the binary form, read in place: a window on bytes, which must not change. Nothing is decoded but what is
- * asked for.
+ * One value in the binary form, read in place from bytes that must not change. Only the requested parts are decoded.
  *
- * <p>The bytes may be damaged: any read may then throw {@link MalformedException}, and none does worse.
- * {@link #toValue} and {@link #appendJson} check everything they pass; reads of a single field check only what they
- * meet on their way.
+ * <p>The bytes may be damaged. Any read may then throw {@link MalformedException}, but does nothing worse.
+ * {@link #toValue} and {@link #appendJson} check the whole value, while a read of a single field checks only the bytes
+ * on its path.
  */
 public final class View {
 
@@ -17,12 +16,12 @@ public final class View {
     private final int start;
     private final int limit;
 
-    /** The value that starts at the offset, whatever follows it. */
+    /** Creates a view of the value that starts at the offset, whatever follows it. */
     public View(byte[] bytes, int offset) {
         this(bytes, offset, BinaryLayout.valueEnd(bytes, offset, bytes.length));
     }
 
-    /** The value that starts at the offset and ends at or before the end. */
+    /** Returns a view of the value that starts at the offset, and must end at or before {@code end}. */
     public static View within(byte[] bytes, int offset, int end) {
         return new View(bytes, offset, BinaryLayout.valueEnd(bytes, offset, end));
     }
@@ -51,12 +50,12 @@ public final class View {
         return Tag.BY_NUMBER[BinaryLayout.tagByte(bytes, start, limit) & BinaryLayout.TAG_MASK];
     }
 
-    /** The CRDT type: MAP, a counter, ATTACHMENT, or REGISTER for everything else. */
+    /** Returns the CRDT type: MAP, a counter, ATTACHMENT, or REGISTER for everything else. */
     public FieldType fieldType() {
         return tag().fieldType();
     }
 
-    /** Whether it has fields to look up: a struct, a map or an attachment's token. */
+    /** Returns whether the value has fields, as a struct, a map and an attachment's token do. */
     public boolean isStruct() {
         return switch (tag()) {
             case STRUCT, MAP, ATTACHMENT -> true;
@@ -68,18 +67,18 @@ public final class View {
         return tag() == Tag.ARRAY;
     }
 
-    /** The index into the array behind the value's last byte. */
+    /** Returns the array index after the value's last byte. */
     public int end() {
         return limit;
     }
 
-    /** The number of elements or fields; 0 for everything else. */
+    /** Returns the number of elements or fields, which is 0 for a scalar. */
     public int size() {
         int container = container();
         return container < 0 ? 0 : (int) BinaryLayout.table(bytes, container, limit);
     }
 
-    /** Where the container's tag stands; negative for a scalar. */
+    /** Returns the position of the container's tag, or a negative number for a scalar. */
     private int container() {
         return switch (tag()) {
             case ARRAY, STRUCT, MAP -> start;
@@ -94,17 +93,17 @@ public final class View {
         };
     }
 
-    /** The value of a field; null when there is none, or this is nothing with fields. */
+    /** Returns the value of a field, or null if the field does not exist or this value has no fields. */
     public @Nullable View field(String name) {
         return of(bytes, BinaryLayout.field(bytes, start, limit, name));
     }
 
-    /** The value at a path of field names; null when there is none. The root path is this value. */
+    /** Returns the value at a path of field names, or null if there is none. The root path gives this value. */
     public @Nullable View at(Path path) {
         return of(bytes, find(path));
     }
 
-    /** The value at a path of field names, decoded; {@link Value#MISSING} when there is none. */
+    /** Decodes the value at a path of field names, or returns {@link Value#MISSING} if there is none. */
     public Value valueAt(Path path) {
         long range = find(path);
         return range == BinaryLayout.ABSENT
@@ -120,19 +119,19 @@ public final class View {
         return range;
     }
 
-    /** The name of a field by its number, in the order of names. */
+    /** Returns the name of the field at an index, in the order of names. */
     public String name(int index) {
         long name = nameRange(entry(index, true));
         return Names.of(bytes, BinaryLayout.start(name), BinaryLayout.end(name) - BinaryLayout.start(name));
     }
 
-    /** The value of a field by its number, in the order of names. */
+    /** Returns the value of the field at an index, in the order of names. */
     public View child(int index) {
         long entry = entry(index, true);
         return new View(bytes, BinaryLayout.end(nameRange(entry)), BinaryLayout.end(entry));
     }
 
-    /** The number of a field, in the order of names; negative when there is none. */
+    /** Returns the index of a field in the order of names, or a negative number if there is none. */
     public int indexOf(String name) {
         int low = 0;
         int high = size() - 1;
@@ -152,13 +151,13 @@ public final class View {
         return -1;
     }
 
-    /** Appends a field's name and value as they lie here. */
+    /** Appends the stored bytes of a field's name and value. */
     void appendField(int index, ByteWriter out) {
         long entry = entry(index, true);
         out.bytes(bytes, BinaryLayout.start(entry), BinaryLayout.end(entry) - BinaryLayout.start(entry));
     }
 
-    /** An element of an array. */
+    /** Returns an element of an array. */
     public View element(int index) {
         long entry = entry(index, false);
         return new View(bytes, BinaryLayout.start(entry), BinaryLayout.end(entry));
@@ -188,22 +187,17 @@ public final class View {
         return BinaryLayout.range(from, from + length);
     }
 
-    /**
-     * The whole value, decoded; typed things become what a reader sees of them: a counter its number, a map its struct.
-     */
+    /** Decodes the whole value. CRDT types become plain values: a counter its number, and a map a struct. */
     public Value toValue() {
         return new BinaryReader(bytes, start).value(limit, 0);
     }
 
-    /**
-     * Appends the JSON text of the value in UTF-8, straight from the bytes. When it throws, a part may have been
-     * appended.
-     */
+    /** Appends the value's JSON in UTF-8, directly from the bytes. If it throws, a part may have been appended. */
     public void appendJson(ByteWriter out) {
         new BinaryReader(bytes, start).json(out, limit, 0);
     }
 
-    /** Appends the JSON text of the value, or throws and appends nothing. */
+    /** Appends the value's JSON, or throws and appends nothing. */
     public void appendJson(StringBuilder out) {
         ByteWriter json = new ByteWriter((limit - start) * 2);
         appendJson(json);
@@ -218,7 +212,7 @@ public final class View {
         return start;
     }
 
-    /** Whether both are strings, or both numbers. */
+    /** Returns whether both values are strings, or both are numbers. */
     public boolean isOfKind(Value other) {
         return switch (tag()) {
             case TEXT -> other instanceof Value.Text;
@@ -227,7 +221,10 @@ public final class View {
         };
     }
 
-    /** {@link ValueOrder#compare} of this value with another; without decoding, except of containers. */
+    /**
+     * Compares this value with another as {@link ValueOrder#compare} does. Strings, numbers and binary values are
+     * compared without decoding.
+     */
     public int compare(Value other) {
         Tag tag = tag();
         boolean integer = tag == Tag.INT || tag == Tag.COUNTER;
@@ -253,7 +250,7 @@ public final class View {
         };
     }
 
-    /** Whether the bytes are the same, and so all that can be said about the two values. */
+    /** Returns whether both views have the same bytes, and so the same values and types. */
     public boolean isIdenticalTo(View other) {
         return Arrays.equals(bytes, start, limit, other.bytes, other.start, other.limit);
     }
@@ -270,12 +267,12 @@ public final class View {
         }
     }
 
-    /** Reads behind the tag. */
+    /** Returns a reader at the byte after the tag. */
     private BinaryReader reader() {
         return new BinaryReader(bytes, start + 1);
     }
 
-    /** The range of a string's or binary's content. */
+    /** Returns the range of the bytes of a string or a binary value. */
     private long content() {
         long head = BinaryLayout.number(bytes, start + 1, limit);
         int from = BinaryLayout.start(head);

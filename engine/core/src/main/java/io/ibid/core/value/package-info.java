@@ -1,9 +1,8 @@
 /**
- * The value model: what a document, an argument and a query result are made of.
+ * The value model of documents, arguments and query results.
  *
- * <p>One sealed type, {@link io.ibid.core.value.Value}, with one total order, three encodings (our binary form, CBOR,
- * JSON) and the paths that lead into it. Everything here is immutable. May be imported by every other package; imports
- * only {@code error}.
+ * <p>It has one sealed type, {@link io.ibid.core.value.Value}, with one total order, three encodings (our binary form,
+ * CBOR and JSON), and the paths that lead into a value. Values are immutable. Every other package may import this one.
  */
 @NullMarked
 package io.ibid.core.value;

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the rows of one FROM term can be found, as far as the statement alone decides it. Which index is used is chosen
- * for each execution, because that depends on its arguments and on the indexes of its {@code Source}. Immutable but for
- * what it remembers of the last catalogue; any thread.
+ * The part of a FROM term's access path that the statement alone determines. The index is chosen for each execution,
+ * because the choice depends on the arguments and on the indexes of the {@code Source}. Thread-safe, and immutable
+ * except for a cache of the last catalogue's candidates.
  */
 public final class Access {
     private final Term term;
@@ -30,9 +30,9 @@ public final class Access {
     private volatile @Nullable Candidates candidates;
 
     /**
-     * @param base the rows without any index: a scan, or a lookup of ids
-     * @param byId whether the base looks ids up, which no index does better
-     * @param conditions what rows have to meet besides, all of them
+     * @param base the plan without any index: a scan, or a lookup of ids
+     * @param byId whether the base looks up ids, which no index does better
+     * @param conditions the further conditions, all of which a row must meet
      */
     public Access(Term term, int index, Plan base, boolean byId, List<Condition> conditions, Directives directives) {
         this.term = term;
@@ -48,7 +48,7 @@ public final class Access {
                         .anyMatch(condition -> condition.restriction().restricts(Term.ID));
     }
 
-    /** One operand of the AND that rows have to meet. */
+    /** One operand of the conjunction that rows must meet. */
     public record Condition(Compiled test, Restriction restriction, FieldUse use, double share) {}
 
     public Term term() {
@@ -71,32 +71,34 @@ public final class Access {
         return base;
     }
 
-    /** The ids that the statement names; null if it names none. */
+    /** Returns the ids that the statement names, or null if it names none. */
     public Plan.@Nullable Ids ids() {
         return base instanceof Plan.IdScan scan ? scan.ids() : null;
     }
 
-    /** Whether there is nothing to choose. */
+    /** Returns whether the access path is fixed, so that there is nothing to choose. */
     public boolean isSettled() {
         return byId || term.system();
     }
 
-    /** Whether rows of an earlier term are at hand, for each of which this one is asked. */
+    /** Returns whether this is the inner term of a join, which is read once for each row of the earlier terms. */
     public boolean isInner() {
         return index > 0;
     }
 
-    /** Whether an inner term may be read as a whole for each of these rows: nobody does that unless told to. */
+    /**
+     * Returns whether an inner term may be scanned in full for each outer row, which only an explicit directive allows.
+     */
     boolean mayBeScanned() {
         return directives.indexes() != null && directives.indexes().isEmpty();
     }
 
-    /** Whether the conditions allow some ids only, as far as that is of use here. */
+    /** Returns whether the conditions restrict the ids in a way that a scan can use. */
     boolean narrowsIds() {
         return narrowsIds;
     }
 
-    /** Whether the rows come in the order of their ids. */
+    /** Returns whether the base plan returns its rows in id order. */
     boolean isSorted() {
         return base instanceof Plan.Scan
                 || (base instanceof Plan.IdScan scan
@@ -104,7 +106,7 @@ public final class Access {
                         && !(scan.ids() instanceof Plan.Ids.HintedList));
     }
 
-    /** The indexes that may be of use, found anew when there are others than last time. */
+    /** Returns the indexes that may be used. They are recomputed when the catalogue has changed. */
     @SuppressWarnings("ReferenceEquality") // a catalogue is the same as long as its indexes are
     Candidates candidates(IndexCatalogue catalogue) {
         Candidates known = candidates;
@@ -118,7 +120,7 @@ public final class Access {
     /**
      * The indexes of a catalogue that may be used.
      *
-     * @param unknown the names that directives ask for and that are not there
+     * @param unknown the indexes that directives name, but that do not exist
      */
     record Candidates(IndexCatalogue catalogue, List<IndexShape> indexes, List<String> unknown) {
 
@@ -136,7 +138,7 @@ public final class Access {
         }
     }
 
-    /** Lets through those rows that meet the conditions of those numbers. */
+    /** Adds a filter for the conditions with these numbers. */
     Plan filtered(Plan rows, List<Integer> numbers) {
         if (numbers.isEmpty()) {
             return rows;
@@ -158,7 +160,7 @@ public final class Access {
         return new Plan.Filter(rows, new Compiled(all, OperatorCompiler.conjunction(evaluators)), share);
     }
 
-    /** The rows without any index. */
+    /** Returns the plan that uses no index. */
     Plan plain() {
         List<Integer> all = new ArrayList<>(conditions.size());
         for (int i = 0; i < conditions.size(); i++) {

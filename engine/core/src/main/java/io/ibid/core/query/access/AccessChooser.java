@@ -21,13 +21,13 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses for one execution how the rows of a FROM term are found: prices whatever its indexes allow and takes the
- * cheapest. Prices are in documents read by a scan, from estimates that the source gives without reading, so they are
- * rough: they are meant to tell one row from a thousand, not to tell nine from ten. That is also why a scan has to be
- * much cheaper than an index to be taken instead.
+ * Chooses the access path of a FROM term for one execution: it estimates the cost of every path that the indexes allow,
+ * and takes the cheapest. The unit of cost is one document read by a scan. Costs come from estimates that the source
+ * gives without reading, so they distinguish one row from a thousand, but not nine from ten. For that reason a scan is
+ * chosen only if it is much cheaper than an index.
  */
 public final class AccessChooser {
-    /** What a scan has to be cheaper by. */
+    /** The fixed cost of a scan, and so the margin by which it must beat an index. */
     static final double SCAN_START = 2000;
 
     static final double SCANNED_DOCUMENT = 1;
@@ -60,28 +60,30 @@ public final class AccessChooser {
     }
 
     /**
-     * What was chosen.
+     * The chosen access path.
      *
-     * @param rows the rows that meet all conditions
-     * @param ordered whether they come in the order that was demanded
-     * @param presorted by how many of the first keys of that order they are sorted, when it is of use
-     * @param cost its price, or when it was not needed a bound of it; 0 when there was no choice
+     * @param rows the plan of the rows that meet all conditions
+     * @param ordered whether the rows come in the requested order
+     * @param presorted the number of leading keys of that order by which the rows are sorted, if that is useful
+     * @param cost the estimated cost, or a bound of it if no estimate was needed; 0 if there was no choice
      */
     public record Choice(Plan rows, boolean ordered, int presorted, double cost) {}
 
-    /** One way to find the rows; {@code covered} by number of the condition: the scan gives only rows that meet it. */
+    /**
+     * One possible access path. {@code covered} marks, by their numbers, the conditions that all rows of the scan meet.
+     */
     record Option(Plan scan, boolean[] covered, double entries, boolean ordered, int presorted, double cost) {
         Option(Plan scan, boolean[] covered, double entries, boolean ordered, double cost) {
             this(scan, covered, entries, ordered, 0, cost);
         }
     }
 
-    /** The choice for an execution, made without looking at anything that cannot change it. */
+    /** Chooses the access path for an execution, and skips the estimates that cannot change the choice. */
     static Choice choose(Access access, Demand demand, Source source, Scope scope) {
         return choose(access, demand, source, scope, false);
     }
 
-    /** The choice with its price. */
+    /** Chooses the access path, and estimates its cost. */
     public static Choice price(Access access, Demand demand, Source source, Scope scope) {
         return choose(access, demand, source, scope, true);
     }
@@ -166,14 +168,14 @@ public final class AccessChooser {
         return numbers;
     }
 
-    /** The way by one index, null when it is of no use. */
+    /** Returns the access path through one index, or null if the index is of no use. */
     @Nullable
     Option single(IndexShape index, List<Restriction> conditions, Demand demanded) {
         Way way = way(index, conditions, demanded);
         return way == null ? null : option(way, conditions, demanded, 0);
     }
 
-    /** What an index is good for, before it is asked for how many entries. */
+    /** What an index offers to the query, before its entries are estimated. */
     private record Way(
             IndexShape index,
             IndexSpans spans,
@@ -217,8 +219,7 @@ public final class AccessChooser {
     }
 
     /**
-     * @param settled a way that costs less than this whatever the index holds is taken, so that nothing needs to be
-     *     known of it
+     * @param settled a cost below which the index wins. If even reading the whole index costs less, no estimate is made
      */
     private Option option(Way way, List<Restriction> conditions, Demand demanded, double settled) {
         IndexShape index = way.index();
@@ -249,8 +250,9 @@ public final class AccessChooser {
     }
 
     /**
-     * What it costs to have the first rows when the index gives only the beginning of their order, so that all rows
-     * have to be read that agree in it with the last one. How many that are, the first of them tell.
+     * Estimates the cost of the first rows if the index provides only a prefix of their order. All rows that tie with
+     * the last needed row in that prefix must then be read. The run of the first entry serves as the estimate of their
+     * number.
      */
     private double costOfRuns(Way way, double entries, double each) {
         IndexShape index = way.index();
@@ -273,7 +275,7 @@ public final class AccessChooser {
         return spans.size() * SPAN + read * (each + SORTED_ROW);
     }
 
-    /** @param sorted whether the rows are sorted afterwards, which ends with their ids */
+    /** @param sorted whether the rows are sorted afterwards, which needs their ids to break ties */
     private static Plan.Covering covering(IndexShape index, FieldUse use, boolean sorted) {
         List<Integer> keys = new ArrayList<>();
         for (int i = 0; i < index.keys().size(); i++) {
@@ -285,7 +287,10 @@ public final class AccessChooser {
         return new Plan.Covering(keys, sorted || use.readsId());
     }
 
-    /** Null when the operands of the conditions cannot be evaluated; then the first row that is tested will tell. */
+    /**
+     * Returns the spans, or null if the conditions' operands cannot be evaluated. Testing the first row then reports
+     * the error.
+     */
     @Nullable
     IndexSpans spans(IndexShape index, List<Restriction> conditions) {
         if (!isConstant(index, conditions)) {
@@ -299,7 +304,7 @@ public final class AccessChooser {
         }
     }
 
-    /** Whether the spans of an index depend on no row of another term. */
+    /** Returns whether the spans of an index are independent of the rows of other terms. */
     static boolean isConstant(IndexShape index, List<Restriction> conditions) {
         boolean[] constant = {true};
         for (Restriction condition : conditions) {
@@ -322,7 +327,7 @@ public final class AccessChooser {
         return SoughtSpans.of(index, conditions).entries(index, conditions, sample(), total, source);
     }
 
-    /** None where there is no choice that it could tell anything about. */
+    /** Returns a sample of the documents. It is empty unless there are several indexes to choose from. */
     private List<Row> sample() {
         List<Row> known = sample;
         if (known == null) {
@@ -334,7 +339,7 @@ public final class AccessChooser {
         return known;
     }
 
-    /** The share of rows that meet the conditions that a scan does not cover, roughly. */
+    /** Estimates the share of rows that meet the conditions which a scan does not cover. */
     double share(boolean[] covered) {
         double share = 1;
         for (int number : uncovered(covered)) {
@@ -343,7 +348,7 @@ public final class AccessChooser {
         return share;
     }
 
-    /** What it costs to have as many rows as are needed, sorted if they have to be. */
+    /** Estimates the cost of producing the needed rows, including a sort if one is required. */
     double cost(double entries, int spans, double each, boolean[] covered, boolean ordered) {
         double rows = entries * share(covered);
         boolean streams = ordered || demand.takesAnyOrder();
@@ -352,7 +357,7 @@ public final class AccessChooser {
         return spans * SPAN + read * each + (sorted ? rows * SORTED_ROW : 0);
     }
 
-    /** How many ids there are. */
+    /** Estimates the number of ids. */
     double count(Plan.Ids ids) {
         return new RowEstimates(source, scope).ids(ids);
     }
@@ -385,7 +390,7 @@ public final class AccessChooser {
         return bound(bounds.limit(), Double.POSITIVE_INFINITY) + bound(bounds.offset(), 0);
     }
 
-    /** What is wrong with a bound is said when the plan is run. */
+    /** Evaluates a LIMIT or an OFFSET. An invalid one yields the default here, and is reported when the plan runs. */
     private double bound(@Nullable Compiled bound, double otherwise) {
         try {
             return bound != null && Arithmetic.wholeAsInteger(bound.evaluate(scope)) instanceof Value.Int(long number)

@@ -11,23 +11,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a statement asks of the rows of a FROM term beyond its conditions.
+ * What a statement requires of the rows of a FROM term, beyond its conditions.
  *
- * @param order the order it sorts them into; empty when any will do; null when it is none that an index could have
- * @param use what it reads of each row, its conditions not counted
- * @param bounds how many of the rows are needed when they come in the wanted order; null: all
- * @param changed the fields that it changes while it reads
+ * @param order the requested order; empty if any order will do, and null if no index could provide it
+ * @param use the fields that the statement reads of each row, not counting its conditions
+ * @param bounds how many rows are needed if they come in the requested order; null for all
+ * @param changed the fields that the statement changes while it reads
  */
 public record Demand(
         @Nullable List<OrderKey> order, FieldUse use, Plan.@Nullable Bounds bounds, SortedSet<Path> changed) {
 
-    /** Every row in any order, in full. */
+    /** Requires all rows in full, in any order. */
     static final Demand ALL = new Demand(List.of(), FieldUse.WHOLE, null, new TreeSet<>());
 
     /** One field to sort by. */
     public record OrderKey(Path path, boolean descending) {}
 
-    /** The fields of a term that sort keys are, null when one of them is anything else. */
+    /** Returns the sort keys as fields of a term, or null if one of the keys is not such a field. */
     public static @Nullable List<OrderKey> order(List<Plan.SortKey> keys, int term) {
         List<OrderKey> order = new ArrayList<>(keys.size());
         for (Plan.SortKey key : keys) {
@@ -39,12 +39,12 @@ public record Demand(
         return order;
     }
 
-    /** Whether rows in any order will do. */
+    /** Returns whether the rows may come in any order. */
     boolean takesAnyOrder() {
         return order != null && order.isEmpty();
     }
 
-    /** Whether a change of the statement can move a document within the index. */
+    /** Returns whether a change by the statement can move a document within the index. */
     boolean moves(IndexShape index) {
         return changed.stream()
                 .anyMatch(path -> index.keys().stream()

@@ -10,10 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What is read of the documents of one FROM term.
+ * The fields that a statement reads from the documents of one FROM term.
  *
- * @param whole everything, or something that only the stored document knows
- * @param paths the fields that are read; may begin with {@code _id}
+ * @param whole whether it reads the whole document, or metadata that only the stored document has
+ * @param paths the fields that are read; a path may begin with {@code _id}
  */
 public record FieldUse(boolean whole, SortedSet<Path> paths) {
     public static final FieldUse NOTHING = new FieldUse(false, new TreeSet<>());
@@ -23,7 +23,7 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         paths = Collections.unmodifiableSortedSet(paths);
     }
 
-    /** What the bound expressions read of a term. */
+    /** Returns the fields of a term that the bound expressions read. */
     public static FieldUse of(int term, Collection<Expression> expressions) {
         SortedSet<Path> paths = new TreeSet<>();
         boolean whole = false;
@@ -64,7 +64,7 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         return new FieldUse(false, both);
     }
 
-    /** Whether the document's id is read. */
+    /** Returns whether the document's id is read. */
     boolean readsId() {
         return paths.stream().anyMatch(FieldUse::isOfId);
     }
@@ -73,7 +73,7 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         return path.key(0).equals("_id");
     }
 
-    /** Whether entries of the index hold all that is read. */
+    /** Returns whether the entries of the index hold all fields that are read. */
     boolean isCoveredBy(IndexShape index) {
         return !whole
                 && paths.stream()

@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to find rows by several scans at once: one for each branch of an OR, or several whose ids are intersected.
+ * The access paths that combine several scans: a union with one scan for each branch of an OR, or an intersection of
+ * the ids of several scans.
  */
 final class IndexCombinations {
     private static final double DEDUPLICATED_ROW = 0.3;
@@ -32,7 +33,7 @@ final class IndexCombinations {
         this.conditions = conditions;
     }
 
-    /** A lookup for each condition that names ids. */
+    /** Returns a lookup for each condition that names ids. */
     List<AccessChooser.Option> lookups() {
         List<AccessChooser.Option> lookups = new ArrayList<>();
         for (int i = 0; i < conditions.size(); i++) {
@@ -44,9 +45,7 @@ final class IndexCombinations {
         return lookups;
     }
 
-    /**
-     * A union for each of the first conditions that are an OR, if all its branches can be found by an index or by id.
-     */
+    /** Returns a union for each of the first few OR conditions whose branches can all be found by an index or by id. */
     List<AccessChooser.Option> unions() {
         List<AccessChooser.Option> unions = new ArrayList<>();
         int tried = 0;
@@ -62,7 +61,10 @@ final class IndexCombinations {
         return unions;
     }
 
-    /** Each branch is narrowed by the other conditions too; what all branches cover needs no test afterwards. */
+    /**
+     * Plans one union. The other conditions narrow each branch, and a condition that all branches cover needs no
+     * filter.
+     */
     private AccessChooser.@Nullable Option union(int number, List<Restriction> branches) {
         List<Plan> scans = new ArrayList<>();
         boolean[] covered = new boolean[conditions.size()];
@@ -119,8 +121,8 @@ final class IndexCombinations {
     }
 
     /**
-     * The best intersection of two or more indexes that each cover a condition that the others do not. The ids of all
-     * but one are held in memory; that one, the largest, is read against them.
+     * Returns intersections of two or more indexes, each of which covers a condition that the others do not. The ids of
+     * all scans but the largest are held in memory, and the largest is checked against them.
      */
     List<AccessChooser.Option> intersections(List<AccessChooser.Option> singles) {
         Directives directives = access.directives();
@@ -163,7 +165,10 @@ final class IndexCombinations {
         return false;
     }
 
-    /** Under a typing that hides variants only the last scan, which reads documents, is sure of its conditions. */
+    /**
+     * Plans one intersection. If the typing hides variants, only the last scan, which reads documents, covers its
+     * conditions.
+     */
     private AccessChooser.Option intersection(
             List<AccessChooser.Option> chosen, boolean[] covered, double read, double kept) {
         boolean flexible = access.term().typing().equals(Typing.FLEXIBLE);

@@ -10,20 +10,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the entries of an index, or documents by id, come in a wanted order. */
+/** The direction in which the entries of an index, or the documents by id, come in a requested order. */
 enum IndexOrder {
     NONE,
     FORWARD,
-    /** When the index is read from its end. */
+    /** The index is read backwards. */
     REVERSE,
-    /** When it is read from its end, but entries with the same keys by ascending id. */
+    /** The index is read backwards, but entries with equal keys are returned by ascending id. */
     STABLE_REVERSE;
 
     /**
-     * How far the entries of an index come in a wanted order.
+     * The prefix of a requested order that an index provides.
      *
-     * @param direction in which it is read; NONE when it does not matter or does not help
-     * @param keys how many of the wanted keys they are sorted by
+     * @param direction the direction in which the index is read; NONE if it does not matter or does not help
+     * @param keys the number of requested keys by which the entries are sorted
      */
     record Beginning(IndexOrder direction, int keys) {}
 
@@ -31,7 +31,7 @@ enum IndexOrder {
         return this == REVERSE || this == STABLE_REVERSE;
     }
 
-    /** The direction in which the order of the ids is the wanted one. */
+    /** Returns the direction in which the ids come in the requested order, or NONE. */
     static IndexOrder ofIds(List<Demand.OrderKey> wanted) {
         Beginning beginning = beginning(List.of(), 0, 0, wanted);
         return beginning.keys() < wanted.size()
@@ -40,9 +40,9 @@ enum IndexOrder {
     }
 
     /**
-     * How spans of an index are read so that their entries come in the whole order; null when they cannot. Where it
-     * does not do to read one span after the other, they may be merged: the keys that have one value in each of them
-     * are then no part of the order.
+     * Returns how to read the spans of an index so that the entries come in the whole requested order, or null if they
+     * cannot. If reading one span after the other does not give that order, the spans may be merged. The keys that have
+     * one value within each span are then not part of the order.
      */
     static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<Demand.OrderKey> wanted) {
         int fixed = spans.fixedKeys();
@@ -61,9 +61,9 @@ enum IndexOrder {
     }
 
     /**
-     * Compares the keys of an index with a wanted order. Entries with equal keys are ordered by id.
+     * Compares the keys of an index with a requested order. Entries with equal keys are ordered by id.
      *
-     * @param fixedKeys how many of the first keys have a single value, which makes them part of any order
+     * @param fixedKeys the number of leading keys that have a single value, and so fit any order
      * @param from the number of the first key that the entries are sorted by
      */
     static Beginning beginning(List<IndexShape.Key> keys, int fixedKeys, int from, List<Demand.OrderKey> wanted) {
@@ -95,7 +95,7 @@ enum IndexOrder {
         return new Beginning(order, sorted);
     }
 
-    /** The same with the order of the ids behind it; NONE when an index does not have both. */
+    /** Returns this direction extended by an order of the ids, or NONE if an index cannot provide both. */
     private IndexOrder withIds(boolean descending) {
         if (!descending) {
             return this == NONE ? FORWARD : this;

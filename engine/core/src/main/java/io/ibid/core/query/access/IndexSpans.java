@@ -16,21 +16,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of an index in which everything lies that meets some conditions. Keys are used from the first on: as long
- * as a key can only have single values the next one may narrow the search further; the first that has ranges is the
- * last that is used.
+ * The ranges of an index that contain all entries which meet some conditions. Index keys are used from the first on. As
+ * long as a key is restricted to single values, the next key may narrow the search further. The first key with ranges
+ * is the last that is used.
  *
- * @param spans in the order of the index; they do not overlap
- * @param keys how many keys are used
- * @param fixedKeys how many of the first keys have one value in all spans
- * @param covered by number of the condition, whether the spans say all of it
- * @param includeMissing whether the first key may be MISSING in them
+ * @param spans disjoint spans, in the order of the index
+ * @param keys the number of keys that are used
+ * @param fixedKeys the number of leading keys that have the same single value in all spans
+ * @param covered for each condition, whether the spans imply it
+ * @param includeMissing whether the first key may be MISSING in the spans
  */
 public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] covered, boolean includeMissing) {
 
     /**
-     * @param conditions all of which have to be met
-     * @param scope what the conditions' operands are evaluated in
+     * @param conditions the conditions, all of which must be met
+     * @param scope the scope in which the conditions' operands are evaluated
      */
     public static IndexSpans of(IndexShape index, List<Restriction> conditions, Scope scope, Directives directives) {
         boolean[] covered = new boolean[conditions.size()];
@@ -57,7 +57,10 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
         return new IndexSpans(List.copyOf(spans), used.size(), fixed, covered, includeMissing);
     }
 
-    /** The values of one key, and which conditions say no more than that; null when any value will do. */
+    /**
+     * Returns the allowed values of one key, or null if it is unrestricted. Marks the conditions that these values
+     * imply.
+     */
     private static @Nullable Ranges ranges(
             Path path,
             List<Restriction> conditions,
@@ -106,12 +109,12 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
         }
     }
 
-    /** How many of the first keys have one value in each span. */
+    /** Returns the number of leading keys that have a single value within each span. */
     int steadyKeys() {
         return spans.stream().mapToInt(span -> span.equal().size()).min().orElse(0);
     }
 
-    /** Whether a document has an entry in a span of an index. */
+    /** Returns whether a document has an entry in a span of an index. */
     public static boolean contains(Span span, IndexShape index, Row row) {
         int equal = span.equal().size();
         for (int i = 0; i < equal; i++) {
@@ -139,7 +142,7 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
         return order > 0 || (order == 0 && bound.included());
     }
 
-    /** The same from the end of the index. */
+    /** Returns the spans in the order in which they are read. */
     public List<Span> inDirection(boolean reverse) {
         return reverse ? spans.reversed() : spans;
     }

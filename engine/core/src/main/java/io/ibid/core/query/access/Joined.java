@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One JOIN of a SELECT. Immutable.
  *
- * @param outer whether rows of the terms before that find no partner continue alone
- * @param access how the rows of its term are found while one of the terms before is at hand
- * @param gate what the condition says of the rows before alone, of an outer join; null: nothing
- * @param on the condition as written, bound
- * @param after what WHERE says of the joined rows, of an outer join, because a row that continues alone has to meet it
- *     too; null: nothing
- * @param advised whether the statement is not run but helped, so that an index may be missing
- * @param text of the statement, for messages
+ * @param outer whether a row of the earlier terms is kept if it has no match
+ * @param access how the rows of the joined term are found for one row of the earlier terms
+ * @param gate for an outer join, the part of ON that reads only the earlier terms, or null
+ * @param on the whole ON condition, bound
+ * @param after for an outer join, the part of WHERE that is tested after the join, because a row without a match must
+ *     meet it too; or null
+ * @param advised whether the join is planned only for ADVISE, so that an index may be missing
+ * @param text the statement, for messages
  */
 public record Joined(
         boolean outer,
@@ -35,9 +35,9 @@ public record Joined(
         String text) {
 
     /**
-     * The joined rows over those of the terms before.
+     * Returns the plan that joins this term to the rows of the earlier terms.
      *
-     * @throws QueryException when every row of the term would have to be read for each of them
+     * @throws QueryException if the term would have to be scanned in full for each of those rows
      */
     Plan over(Plan rows, Source source, Scope scope) {
         Plan inner = AccessChooser.choose(access, demand, source, scope).rows();

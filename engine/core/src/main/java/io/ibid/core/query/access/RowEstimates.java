@@ -16,24 +16,24 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How many rows each operator of a plan gives, roughly and without reading any. */
+/** Estimates how many rows each operator of a plan returns, without reading any. */
 public final class RowEstimates {
-    /** Where nothing is known: the rows of a system collection, the elements of an array. */
+    /** The estimate where nothing is known, as for the rows of a system collection or the elements of an array. */
     private static final double SOME = 10;
 
-    /** Of the rows that are grouped, the share that begins a group. */
+    /** The assumed ratio of groups to grouped rows. */
     private static final double GROUPS = 0.1;
 
     private final @Nullable Source source;
     private final @Nullable Scope scope;
 
-    /** Both null: nothing can be estimated, and only constants are known. */
+    /** With null for both arguments, nothing can be estimated, and only constants are known. */
     public RowEstimates(@Nullable Source source, @Nullable Scope scope) {
         this.source = source;
         this.scope = scope;
     }
 
-    /** NaN when nothing is known. */
+    /** Returns the estimated rows of a plan, or NaN if nothing is known. */
     public double of(Plan plan) {
         return source == null || scope == null ? Double.NaN : of(plan, source);
     }
@@ -67,7 +67,9 @@ public final class RowEstimates {
         };
     }
 
-    /** The planner does not look at documents where there is nothing to choose. */
+    /**
+     * Returns the entries of a scan. They may need estimating here, because the planner skips that if it has no choice.
+     */
     private static double entries(Plan.IndexScan scan, Source source) {
         if (scan.spans() instanceof Plan.Spans.Sought(List<Restriction> conditions, Directives directives)) {
             return sought(scan, conditions, source);
@@ -114,12 +116,12 @@ public final class RowEstimates {
         return value(array) instanceof Value.Array list ? list.elements().size() : isKnown(array) ? 0 : SOME;
     }
 
-    /** Whether it is more than a look at the row of another term, which is not at hand. */
+    /** Returns whether the expression can be evaluated here, where no row of another term is available. */
     private static boolean isKnown(Compiled expression) {
         return Compiler.isRowIndependent(expression.expression());
     }
 
-    /** The rows that a sort keeps. */
+    /** Returns the greatest number of rows that a sort keeps. */
     public double most(Plan.Bounds bounds) {
         return bounds.limit() == null
                 ? Double.POSITIVE_INFINITY
@@ -132,7 +134,9 @@ public final class RowEstimates {
                 : otherwise;
     }
 
-    /** MISSING for what cannot be evaluated here; whoever runs the plan will say why. */
+    /**
+     * Evaluates an expression, or returns MISSING if it cannot be evaluated here. Running the plan reports the error.
+     */
     private Value value(Compiled expression) {
         if (scope == null) {
             return expression.evaluator() instanceof Evaluator.Constant(Value value) ? value : Value.MISSING;

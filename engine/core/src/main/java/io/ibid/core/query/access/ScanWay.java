@@ -10,23 +10,23 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.List;
 
 /**
- * The way without an index: all documents, or those whose ids the conditions allow, forwards or backwards. The
- * documents are an index of their ids that costs nothing. Stateless.
+ * The access path without an index: a scan of all documents, or of those whose ids the conditions allow, forwards or
+ * backwards. Documents are stored in id order, so they act as a free index on the id. Stateless.
  */
 public final class ScanWay {
 
     private ScanWay() {}
 
-    /** The documents of a term as an index. */
+    /** Returns the shape of a term's documents as an index on the id. */
     public static IndexShape ids(Term term) {
         return new IndexShape(term.collection(), "", List.of(new IndexShape.Key(Term.ID, false)), true);
     }
 
     /**
-     * The option of a term.
+     * Returns the scan of a term as an option.
      *
-     * @param byId the direction in which the order of the ids is the wanted one
-     * @param priced whether there is anything to compare it with
+     * @param byId the direction in which the ids come in the requested order
+     * @param priced whether there are other options to compare the cost with
      */
     static AccessChooser.Option of(
             AccessChooser chooser, Access access, Source source, IndexOrder byId, boolean priced) {
@@ -55,7 +55,8 @@ public final class ScanWay {
     }
 
     /**
-     * What reading all documents costs; less than that, and it need not be compared, where a condition is on the id.
+     * Returns a lower bound of the scan's cost: that of reading all documents, or only the fixed cost if a condition
+     * restricts the id.
      */
     static double leastCost(AccessChooser chooser, Access access, IndexOrder byId) {
         boolean[] none = new boolean[chooser.restrictions().size()];

@@ -12,16 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a statement makes of the rows of its FROM terms, from their conditions to their answers. Immutable: the
- * {@link Plan} is made for each execution, because where rows come from, and whether they come sorted, depends on its
- * source and arguments.
+ * The logical plan of a statement's rows, from the conditions on its FROM terms to its result rows. Immutable. The
+ * {@link Plan} is derived for each execution, because the source and the arguments decide where the rows come from, and
+ * whether they come sorted.
  *
  * @param access how the rows of the first term are found
- * @param joins how those of the others are
+ * @param joins how the rows of the other terms are found
  * @param grouping null for a statement that does not group
  * @param having the condition on groups
- * @param projector makes the answers; null in a mutation, which takes the rows as they are
- * @param settled the whole plan, when no source and no argument can change it
+ * @param projector computes the result rows; null in a mutation, which uses the documents as they are
+ * @param settled the whole plan, if no source and no argument can change it
  */
 public record Selection(
         Access access,
@@ -38,7 +38,7 @@ public record Selection(
     /** GROUP BY and the aggregates. */
     public record Groups(List<Compiled> keys, List<Plan.Aggregation> aggregations) {}
 
-    /** By their numbers. */
+    /** Returns the FROM terms, in the order of their numbers. */
     public List<Term> terms() {
         List<Term> terms = new ArrayList<>();
         terms.add(access.term());
@@ -59,8 +59,8 @@ public record Selection(
     }
 
     /**
-     * The plan over rows that meet the conditions; presorted by so many sort keys, which they are only where nothing
-     * groups.
+     * Adds grouping, sorting, bounds and projection above the rows that meet the conditions. The rows are already
+     * sorted by {@code presorted} sort keys, which is 0 if the statement groups.
      */
     private Plan over(Plan rows, boolean ordered, int presorted) {
         Plan plan = grouping == null || rows instanceof Plan.CountScan
@@ -81,7 +81,7 @@ public record Selection(
         return distinct || projector == null ? plan : new Plan.Project(plan, projector);
     }
 
-    /** The same over a plan of its own for the rows. */
+    /** Returns this selection with a fixed plan for its rows. */
     public Selection settledOn(Plan rows) {
         return new Selection(
                 access, demand, joins, grouping, having, projector, distinct, sortKeys, bounds, over(rows, false, 0));

@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What can be said of the spans of an index that depend on the row of an earlier FROM term before there is such a row.
+ * What is known in advance about the spans of an index that depend on the row of an earlier FROM term.
  *
- * @param keys how many keys are used
- * @param equalKeys how many of the first keys are compared for equality
- * @param covered by number of the condition, whether the spans will say all of it
- * @param includeMissing whether the first key may be MISSING in them
+ * @param keys the number of keys that are used
+ * @param equalKeys the number of leading keys that are compared for equality
+ * @param covered for each condition, whether the spans will imply it
+ * @param includeMissing whether the first key may be MISSING in the spans
  */
 record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMissing) {
     private static final int SAMPLED_MAX = 8;
@@ -63,7 +63,9 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
         return restriction instanceof Restriction.Test(FieldTest test) && test.kind() == FieldTest.Kind.EQUAL;
     }
 
-    /** Whether the values for which it is TRUE are always one range, so that no limit on ranges blurs them. */
+    /**
+     * Returns whether the matching values always form one range, so that no limit on the number of ranges widens them.
+     */
     private static boolean isOneRange(Restriction restriction) {
         return restriction instanceof Restriction.Test(FieldTest test)
                 && switch (test.kind()) {
@@ -83,11 +85,10 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
     }
 
     /**
-     * How many entries the spans have on average.
+     * Estimates the average number of entries in the spans.
      *
-     * @param sample some documents of the collection: the values that are sought are taken to be theirs; empty: nothing
-     *     is known of them
-     * @param total how many entries the index has
+     * @param sample some documents of the collection, whose values are assumed to be the ones looked up; may be empty
+     * @param total the number of entries in the index
      */
     double entries(IndexShape index, List<Restriction> conditions, List<Row> sample, double total, Source source) {
         boolean sampled = equalKeys > 0 && !sample.isEmpty();
@@ -112,7 +113,7 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
         return entries / sample.size();
     }
 
-    /** A few documents, to tell a key that is nearly unique from one with three values. */
+    /** Returns a few documents, enough to distinguish a nearly unique key from one with three values. */
     static List<Row> sample(String collection, Source source) {
         List<Row> sample = new ArrayList<>();
         try (Rows rows = source.scan(collection, Typing.FLEXIBLE)) {

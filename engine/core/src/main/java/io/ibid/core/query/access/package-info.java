@@ -1,12 +1,12 @@
 /**
- * Chooses how the rows of a FROM term are found: by id, by one index or several, or by reading the collection.
+ * Chooses the access path of a FROM term: a lookup by id, one or several indexes, or a scan of the collection.
  *
- * <p>{@link io.ibid.core.query.access.Access} holds the ways that the text allows.
- * {@link io.ibid.core.query.access.AccessChooser} takes one when the statement is run, because only then the indexes,
- * the arguments and the number of their entries are known. A {@link io.ibid.core.query.access.Selection} is a SELECT
- * whose plan is made like that.
+ * <p>{@link io.ibid.core.query.access.Access} holds the paths that the statement allows.
+ * {@link io.ibid.core.query.access.AccessChooser} picks one when the statement runs, because only then are the indexes,
+ * the arguments and the numbers of entries known. A {@link io.ibid.core.query.access.Selection} is a SELECT whose plan
+ * is derived in this way.
  *
- * <p>Called by {@code preparation}, {@code cursor} (a join looks for the inner rows anew for each outer one),
+ * <p>Called by {@code preparation}, {@code cursor} (a join looks the inner rows up again for each outer row),
  * {@code explain} and {@code execution}.
  */
 @NullMarked

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One aggregate of one group at work. */
+/** The running state of one aggregate in one group. */
 interface Accumulator {
 
     void add(Value value);
 
-    /** MISSING when nothing was added that counts, for COUNT 0. */
+    /** Returns the aggregate's value. If no added value counts, that is 0 for COUNT and otherwise MISSING. */
     Value result();
 
     static Accumulator of(Plan.Aggregation aggregation, Scope scope) {
@@ -39,8 +39,7 @@ interface Accumulator {
     }
 
     /**
-     * COUNT. FALSE does not count, which surprises where a field is counted, so it is told; who counts a condition
-     * means it.
+     * COUNT, which skips FALSE. That is surprising for a field, so it gives a warning, but intended for a condition.
      */
     final class Count implements Accumulator {
         private final boolean ofExpression;
@@ -73,8 +72,8 @@ interface Accumulator {
     }
 
     /**
-     * SUM: an integer when all values are and it fits one, else a float. Integers are summed exactly, in 128 bits, so
-     * that the order of the rows, which depends on the access path, makes no difference.
+     * SUM: an integer if all values are integers and the sum fits, and otherwise a float. Integers are summed exactly,
+     * in 128 bits, so that the order of the rows, which depends on the access path, makes no difference.
      */
     final class Sum implements Accumulator {
         private long low;
@@ -137,7 +136,7 @@ interface Accumulator {
         private final int sign;
         private final Scope scope;
         private Value extreme = Value.MISSING;
-        /** The largest size that the value has had. Its group has accounted for a number. */
+        /** The largest size that the value has had. The group has already accounted for the size of a number. */
         private long bytes = Sizes.OBJECT;
 
         Extreme(int sign, Scope scope) {
@@ -169,7 +168,7 @@ interface Accumulator {
         }
     }
 
-    /** MEDIAN: the middle value, between two of them their mean. */
+    /** MEDIAN: the middle value, or the mean of the middle two. */
     final class Median implements Accumulator {
         private final List<Value> values = new ArrayList<>();
         private final Scope scope;
@@ -199,7 +198,7 @@ interface Accumulator {
                             Arithmetic.toFloat(Arithmetic.add(values.get(half - 1), values.get(half))), Value.of(2));
         }
 
-        /** Of the numbers that equal that one an integer if there is any. */
+        /** Returns the value at an index, or an equal integer if there is one. */
         private Value shown(int index) {
             Value shown = values.get(index);
             for (int i = index; i >= 0 && ValueOrder.compare(values.get(i), shown) == 0; i--) {
@@ -212,7 +211,7 @@ interface Accumulator {
         }
     }
 
-    /** MID: half way between the least and the greatest number. */
+    /** MID: the mean of the least and the greatest number. */
     final class Middle implements Accumulator {
         private final Extreme least;
         private final Extreme greatest;
@@ -239,7 +238,10 @@ interface Accumulator {
         }
     }
 
-    /** Hands each value on once, at the end, when it is known of which kind the equal numbers are shown. */
+    /**
+     * DISTINCT: passes each value on once. It does so at the end, when it is known whether an equal integer replaces a
+     * float.
+     */
     final class Once implements Accumulator {
         private final Accumulator next;
         private final Scope scope;

@@ -2,9 +2,9 @@ package io.ibid.core.query.cursor;
 
 import io.ibid.core.value.DocumentId;
 
-/** Which of the documents that an index leads to are wanted. */
+/** Filters the documents that a scan finds, by their ids. */
 interface Admission {
 
-    /** Asked once for each document that would be given. */
+    /** Called once for each document that the scan would return. */
     boolean admits(DocumentId id);
 }

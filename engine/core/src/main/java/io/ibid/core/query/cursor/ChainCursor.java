@@ -2,13 +2,13 @@ package io.ibid.core.query.cursor;
 
 import java.util.List;
 
-/** One input after the other, all of which admit a document once. */
+/** Reads its inputs one after the other. They share one set of seen ids, so each document is returned once. */
 final class ChainCursor implements Cursor {
     private final List<Cursor> inputs;
     private final Seen seen;
     private int at;
 
-    /** @param seen what the inputs have admitted */
+    /** @param seen the ids that the inputs have returned */
     ChainCursor(List<Cursor> inputs, Seen seen) {
         this.inputs = inputs;
         this.seen = seen;

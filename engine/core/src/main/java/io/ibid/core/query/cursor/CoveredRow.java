@@ -11,7 +11,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** A row made of an index entry, for statements that ask for nothing else. */
+/** A row built from an index entry, for a statement that reads no other field. */
 final class CoveredRow implements Row {
     private final IndexShape index;
     private final @Nullable Value[] keys;
@@ -23,7 +23,7 @@ final class CoveredRow implements Row {
         this.id = id;
     }
 
-    /** The entry at hand as far as it is read. */
+    /** Creates a row from the current entry, with only the keys that the statement reads. */
     static CoveredRow of(IndexRows rows, Plan.Covering covering, IndexShape index) {
         Value[] keys = new Value[index.keys().size()];
         for (int key : covering.keys()) {

@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Runs plans. Opening reads nothing but the ids and bounds; rows are read as they are asked for. */
+/** Runs plans. Opening a plan evaluates only its ids and bounds; rows are read on demand. */
 public final class Cursors {
     private final Source source;
     private final Scope scope;
@@ -32,12 +32,12 @@ public final class Cursors {
 
     private final Profiler profiler;
     private @Nullable KeptTuples keptTuples;
-    /** One statement sees one state of them, however often a join reads it. */
+    /**
+     * The rows of system collections, cached so that a statement sees one state of each, however often a join reads it.
+     */
     private final SortedMap<String, List<Value.Struct>> systemRows = new TreeMap<>();
 
-    /**
-     * @param profiler is told what the operators do
-     */
+    /** @param profiler records the work of the operators */
     public Cursors(Source source, Scope scope, String text, Profiler profiler) {
         this.source = source;
         this.scope = scope;
@@ -84,7 +84,7 @@ public final class Cursors {
             case Plan.IntersectScan intersect -> new IntersectCursor(intersect, this, scope);
             case Plan.CountScan(Term term, int aggregates) -> new CountCursor(term, aggregates, source, scope);
             case Plan.Given given -> throw new AssertionError("a mutation feeds its RETURNING itself");
-            // Only a clock has to tell the two apart.
+            // The filter is fused with the scan, unless the profiler must time them separately.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
             when !profiler.takesTime() -> scan(scan, condition, profiler.stats().tally(scan, false));
             case Plan.Filter(Plan input, Compiled condition, double share) ->
@@ -110,7 +110,9 @@ public final class Cursors {
         };
     }
 
-    /** Made when the first sort is opened, which is before the scans below it are. */
+    /**
+     * Returns the shared account. The first sort creates it when it is opened, which happens before the scans below it.
+     */
     private KeptTuples keptTuples() {
         if (keptTuples == null) {
             keptTuples = new KeptTuples(source, scope);
@@ -130,9 +132,9 @@ public final class Cursors {
     }
 
     /**
-     * Reads the entries of an index scan whose ids are admitted, all of them for null.
+     * Opens an index scan that returns the entries whose ids pass the filter, or all entries for a null filter.
      *
-     * @param owner the scan that the documents belong to, this one or one that it is a part of
+     * @param owner the operator to which the fetched documents are attributed: this scan, or one that contains it
      */
     IndexCursor indexScan(Plan.IndexScan scan, @Nullable Admission admission, Plan owner) {
         List<Span> spans = switch (scan.spans()) {
@@ -144,8 +146,8 @@ public final class Cursors {
     }
 
     /**
-     * Whether the statement may move a document to where it reads later. One scan of one span is a snapshot, and never
-     * shows that.
+     * Returns whether the statement may move a document to a position that it reads later. A single scan of one span
+     * reads a snapshot, so it never meets a document twice.
      */
     private static boolean mayMeetAgain(Plan.IndexScan scan) {
         boolean isOneScan = scan.spans() instanceof Plan.Spans.Known(List<Span> spans)
@@ -154,7 +156,7 @@ public final class Cursors {
         return scan.once() && !isOneScan;
     }
 
-    /** The spans for the rows of the FROM terms before that are at hand. */
+    /** Returns the spans for the current rows of the earlier FROM terms. */
     static List<Span> sought(Plan.IndexScan scan, Plan.Spans.Sought sought, Scope scope) {
         return IndexSpans.of(scan.shape(), sought.conditions(), scope, sought.directives())
                 .inDirection(scan.order().reverse());

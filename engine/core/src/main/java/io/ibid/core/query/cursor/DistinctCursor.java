@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each answer through once. It reads all of its input first: of two answers that are equal but for the kind of a
- * number the integer is shown, whichever came first.
+ * Returns each result row once. It reads its whole input first, because of two rows that differ only as 1 and 1.0 do,
+ * the one with the integer is returned, whichever came first.
  */
 final class DistinctCursor implements Cursor {
     private static final String REMEDY = "narrow the WHERE clause or select fewer fields";
@@ -85,7 +85,7 @@ final class DistinctCursor implements Cursor {
         input.close();
     }
 
-    /** A row by what it says. */
+    /** A row as a hash key, with the equality of the total order. */
     private static final class Key {
         private final Value.Struct row;
 

@@ -13,7 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups its input in memory, in the order in which groups appear. Without keys there is one group, also over no rows.
+ * Groups its input in memory, and returns the groups in the order of their first rows. Without keys there is one group,
+ * even for no rows.
  */
 final class GroupCursor implements Cursor {
     private static final String REMEDY = "narrow the WHERE clause or group by fewer keys";
@@ -90,7 +91,7 @@ final class GroupCursor implements Cursor {
 
     private record Group(Value[] shown, Totals totals) {}
 
-    /** The values of the keys; NULL and MISSING are values of their own. */
+    /** The values of the group keys. NULL and MISSING are distinct values. */
     private static final class Key {
         private final Value[] values;
 

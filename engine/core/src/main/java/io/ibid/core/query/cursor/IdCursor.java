@@ -17,9 +17,7 @@ final class IdCursor implements Cursor {
     private final @Nullable Admission admission;
     private final Profiler.Meter meter;
 
-    /**
-     * @param admission null: every document is wanted
-     */
+    /** @param admission null to return every document */
     IdCursor(
             Plan.IdScan scan,
             Iterator<DocumentId> ids,

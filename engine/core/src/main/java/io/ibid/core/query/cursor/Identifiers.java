@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds which documents a list of id values means. */
+/** Converts values to the document ids that they select. */
 public final class Identifiers {
 
     private Identifiers() {}
 
     /**
-     * The id that equals the value, or null when no id can. An id never holds a float, but {@code 1 = 1.0}, so whole
-     * floats are looked up as integers.
+     * Returns the id that equals the value, or null if no id can. An id never holds a float, but {@code 1 = 1.0}, so
+     * whole floats are looked up as integers.
      */
     static @Nullable DocumentId equalTo(Value value) {
         if (value instanceof Value.Text) {
@@ -70,7 +70,7 @@ public final class Identifiers {
         };
     }
 
-    /** The ids of an id scan, each once. */
+    /** Returns the ids of an id scan, without duplicates. */
     static List<DocumentId> of(Plan.Ids ids, Scope scope, String text) {
         return switch (ids) {
             case Plan.Ids.One(Compiled value) -> {
@@ -91,7 +91,7 @@ public final class Identifiers {
         };
     }
 
-    /** As {@link #of}, for a scan that has run already and has reported what is wrong with its ids. */
+    /** Like {@link #of}, but without warnings and errors, for a scan that has already run and reported them. */
     public static List<DocumentId> quietly(Plan.Ids ids, Scope scope) {
         return of(
                 switch (ids) {
@@ -111,7 +111,7 @@ public final class Identifiers {
         return result;
     }
 
-    /** In the order in which a scan would meet them, so that a lookup gives the same rows even under a LIMIT. */
+    /** Returns the ids in the order of a scan, so that a lookup gives the same rows as a scan even under a LIMIT. */
     private static List<DocumentId> sorted(List<Value> values) {
         TreeSet<DocumentId> ids = new TreeSet<>();
         for (Value value : values) {

@@ -11,7 +11,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the spans of an index: one after the other, holding one of them open at a time, or merged. */
+/** Reads the spans of an index, either one after the other with one open at a time, or merged. */
 final class IndexCursor implements Cursor {
     private final Plan.IndexScan scan;
     private List<Span> spans;
@@ -19,20 +19,23 @@ final class IndexCursor implements Cursor {
     private final Scope scope;
     private final @Nullable Admission admission;
     private final Profiler.Meter meter;
-    /** Whether each entry is a document of its own, which then need not be read to know that. */
+    /**
+     * Whether each entry stands for a different visible document, so that the id can be filtered before the document is
+     * read.
+     */
     private final boolean flexible;
 
-    /** Whether spans depend on the row of an earlier term, so that the next one may follow when these are read. */
+    /**
+     * Whether the spans depend on the row of an earlier term, so that the cursor stays open for the next row's spans.
+     */
     private final boolean sought;
 
     private int nextSpan;
     private @Nullable IndexRows rows;
-    /** Whether they are those of a span that is not read to its end. */
+    /** Whether {@code rows} is within a span that has not been read to its end. */
     private boolean reading;
 
-    /**
-     * @param admission null: every document is wanted
-     */
+    /** @param admission null to return every document */
     IndexCursor(
             Plan.IndexScan scan,
             List<Span> spans,
@@ -81,7 +84,7 @@ final class IndexCursor implements Cursor {
         return admission == null || flexible || row == null || admission.admits(entries.id()) ? row : null;
     }
 
-    /** The id of the next entry, without reading its document; null after the last one. */
+    /** Returns the id of the next entry without reading its document, or null after the last entry. */
     @Nullable
     DocumentId nextId() {
         IndexRows entries = entry();

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the documents that several index scans have in common: first the ids of all scans but the last into memory, the
- * shortest first, each one reduced to what the one before had; then the last scan, of which only these ids are read.
+ * Reads the documents that several index scans have in common. It first reads the ids of all scans but the last into
+ * memory, the shortest scan first, and keeps only the ids that each shares with the previous ones. It then runs the
+ * last scan, and fetches only the documents with these ids.
  */
 final class IntersectCursor implements Cursor {
     private final Plan.IntersectScan plan;

@@ -5,14 +5,14 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import org.jspecify.annotations.Nullable;
 
-/** A nested loop: runs the inner plan anew for each row of the input. Holds nothing but the two rows at hand. */
+/** A nested loop join, which runs the inner plan again for each input row. It holds only the two current rows. */
 final class JoinCursor implements Cursor {
     private final Plan.Join plan;
     private final Cursor input;
     private final Cursors cursors;
     private final Scope scope;
     private @Nullable Cursor inner;
-    /** Whether the inner rows of the input row at hand are not read to their end. */
+    /** Whether inner rows of the current input row remain to be read. */
     private boolean running;
 
     private boolean matched;

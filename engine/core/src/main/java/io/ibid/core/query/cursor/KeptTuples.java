@@ -8,15 +8,15 @@ import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the rows that the sorts and DISTINCT of one execution set aside. Documents are kept whole while they
- * take no more than a quarter of the memory that is available. After that a tuple keeps only its sort keys and the ids
- * of its documents, and these are read again when the row's turn comes.
+ * Accounts for the rows that the sorts and DISTINCT of one execution buffer. Documents are kept whole while they take
+ * at most a quarter of the available memory. After that, a tuple keeps only its sort keys and the ids of its documents,
+ * which are read again when the row is returned.
  */
 final class KeptTuples {
     private final Source source;
     private final Scope scope;
 
-    /** By number of the FROM term; null where the rows are not documents that can be read again. */
+    /** The FROM terms by number; null for a term whose rows are not documents that can be read again. */
     private final @Nullable Term[] terms;
 
     private long keptBytes;
@@ -30,12 +30,15 @@ final class KeptTuples {
         this.terms = new Term[scope.rows.length];
     }
 
-    /** The rows of this FROM term are documents of the source. */
+    /** Records that the rows of this FROM term are documents of the source. */
     void readsDocuments(int index, Term term) {
         terms[index] = term;
     }
 
-    /** Takes a tuple over and returns what is to be kept of it; the operator and the remedy are for a refusal. */
+    /**
+     * Accounts for a tuple, and returns the form in which to keep it. The operator and the remedy are for the error
+     * message.
+     */
     Tuple keep(Tuple tuple, String operator, String remedy) {
         if (wholeBytesMax < 0) {
             wholeBytesMax = scope.limits.availableBytes() / 4;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of several spans of an index, each span sorted by some of its keys, as one sequence that is. Holds all
+ * Merges the entries of several spans of an index, each sorted by the same keys, into one sorted sequence. It holds all
  * spans open.
  */
 final class MergedEntries implements IndexRows {
@@ -27,7 +27,7 @@ final class MergedEntries implements IndexRows {
     private final PriorityQueue<Head> heads = new PriorityQueue<>(this::compare);
     private @Nullable Head current;
 
-    /** @param opening gives the entries of one span in their order */
+    /** @param opening opens the entries of one span, in their order */
     MergedEntries(IndexShape index, Plan.EntryOrder order, List<Span> spans, Function<Span, IndexRows> opening) {
         this.index = index;
         this.order = order;
@@ -35,7 +35,7 @@ final class MergedEntries implements IndexRows {
         this.opening = opening;
     }
 
-    /** The entry on which the rows of a span stand. */
+    /** A span's cursor with the keys of its current entry. */
     private record Head(IndexRows rows, Value[] keys) {}
 
     private int compare(Head a, Head b) {

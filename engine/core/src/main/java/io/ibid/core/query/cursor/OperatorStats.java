@@ -3,15 +3,15 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.value.Value;
 
 /**
- * What one operator of a plan has done in one execution.
+ * The work of one operator of a plan in one execution.
  *
- * @param in rows that came in, and {@code out}: that continued
- * @param computingNs time spent computing, that of the operators below not included; 0: nobody took it
- * @param storeNs time spent in the store
+ * @param in the rows that the operator received; {@code out} counts those that it passed on
+ * @param computingNs the time spent computing, without that of the operators below; 0 if it was not measured
+ * @param storeNs the time spent in the store
  */
 public record OperatorStats(long in, long out, long computingNs, long storeNs) {
 
-    /** Members that are zero are left out. */
+    /** Returns the statistics as a value, without the members that are zero. */
     public Value tree() {
         Value.Struct.Builder phases = Value.Struct.builder();
         put(phases, "exec", computingNs);

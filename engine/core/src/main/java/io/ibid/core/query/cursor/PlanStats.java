@@ -3,13 +3,16 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.query.plan.Plan;
 import org.jspecify.annotations.Nullable;
 
-/** What the operators of one execution have done so far. Written by the thread that runs it, read by any. */
+/**
+ * The work that the operators of one execution have done so far. The executing thread writes it, and any thread may
+ * read.
+ */
 public final class PlanStats {
     private final Tally met = new Tally();
     private final Tally changed = new Tally();
     private volatile @Nullable Entry newest;
 
-    /** @param fetches whether it is the part of a scan that reads the documents it leads to */
+    /** @param fetches whether the entry counts the part of a scan that fetches the documents */
     private record Entry(
             Plan plan,
             boolean fetches,
@@ -17,22 +20,22 @@ public final class PlanStats {
             @Nullable Entry older) {}
 
     /**
-     * Of an operator; one that has not begun has done nothing.
+     * Returns the statistics of an operator, which are zero if it has not begun.
      *
-     * @param in what the one before it handed on
+     * @param in the rows that the previous operator passed on
      */
     public OperatorStats of(Plan plan, long in) {
         Tally tally = known(plan, false);
         return tally.stats(in, plan instanceof Plan.Project ? in : tally.rows());
     }
 
-    /** Of a scan that leads to documents, the reading of these. */
+    /** Returns the statistics of fetching the documents that a scan has found. */
     public OperatorStats ofFetching(Plan scan, long in) {
         Tally tally = known(scan, true);
         return tally.stats(in, tally.rows());
     }
 
-    /** Of a mutation: the documents that it met, and those that it changed. */
+    /** Returns the statistics of a mutation: the documents that it matched, and those that it changed. */
     public OperatorStats ofChanges() {
         return changed.stats(met.rows(), changed.rows());
     }
@@ -50,7 +53,7 @@ public final class PlanStats {
         return entry == null ? new Tally() : entry.tally();
     }
 
-    /** Equal operators may stand at two places. */
+    /** Finds an operator by identity, because equal operators may occur at two places in a plan. */
     @SuppressWarnings("ReferenceEquality")
     private @Nullable Entry find(Plan plan, boolean fetches) {
         for (Entry entry = newest; entry != null; entry = entry.older()) {
@@ -61,7 +64,7 @@ public final class PlanStats {
         return null;
     }
 
-    /** Where an operator counts; the same when it is opened once more. */
+    /** Returns the counters of an operator, which stay the same if the operator is opened again. */
     Tally tally(Plan plan, boolean fetches) {
         Entry entry = find(plan, fetches);
         if (entry == null) {

@@ -6,16 +6,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the rows of one execution's operators, and takes their time where that is asked for: looking at the clock
- * costs more than handling most rows. Operators call each other, so each is told how long the ones below it worked, and
- * subtracts that.
+ * Counts the rows of one execution's operators. It times them only on request, because reading the clock costs more
+ * than handling most rows. Operators call each other, so the time of the operators below is subtracted from each.
  */
 public final class Profiler {
     private final @Nullable Limits clock;
     private final PlanStats stats = new PlanStats();
     private long belowNs;
 
-    /** @param clock null: rows are counted only */
+    /** @param clock null to count rows only */
     public Profiler(@Nullable Limits clock) {
         this.clock = clock;
     }
@@ -32,7 +31,9 @@ public final class Profiler {
         return clock == null ? 0 : clock.nanoTime();
     }
 
-    /** Does what a mutation does to one document; false and null say that it was left as it is. */
+    /**
+     * Runs and measures a mutation's change of one document. A result of false or null means that nothing has changed.
+     */
     public <T extends @Nullable Object> T change(Supplier<T> change) {
         stats.met();
         long start = now();
@@ -44,13 +45,13 @@ public final class Profiler {
         return done;
     }
 
-    /** What of a cursor's work its operator gets. */
+    /** How a cursor's work is attributed to its operator. */
     enum Part {
         COMPUTING,
         READING,
-        /** The cursors inside measure their time themselves. */
+        /** Only the rows are counted, because the inner cursors measure their own time. */
         COUNT,
-        /** They measure everything. */
+        /** Nothing is attributed, because the cursor measures both rows and time itself. */
         NOTHING
     }
 
@@ -58,13 +59,13 @@ public final class Profiler {
         if (clock != null) {
             return new TimedCursor(cursor, stats.tally(plan, false), part, this);
         }
-        // A projection hands on what it gets.
+        // A projection passes on every row that it receives, so it needs no counter.
         return part == Part.NOTHING || plan instanceof Plan.Project
                 ? cursor
                 : new CountedCursor(cursor, stats.tally(plan, false));
     }
 
-    /** For a cursor that reads entries and then documents. */
+    /** Returns the meter of a cursor that reads entries and then fetches documents. */
     Meter meter(Plan scan, Plan owner) {
         return new Meter(stats.tally(scan, false), stats.tally(owner, true), this);
     }
@@ -124,7 +125,7 @@ public final class Profiler {
         }
     }
 
-    /** Measures reading entries of an index, or ids, and the documents they lead to. */
+    /** Measures the reading of index entries or ids, and the fetching of their documents. */
     static final class Meter {
         private final Tally scan;
         private final Tally fetch;

@@ -6,7 +6,9 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
-/** Stands for a document in a kept tuple. It has nothing but the id; {@link KeptTuples#restore} reads the rest. */
+/**
+ * Stands for a document in a kept tuple. It holds only the id, and {@link KeptTuples#restore} reads the document again.
+ */
 record RowReference(DocumentId documentId) implements Row {
 
     @Override

@@ -12,8 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the documents of a collection that meet a condition, span by span of their ids; holds one of them open at a
- * time.
+ * Reads the documents of a collection that meet a condition, one span of ids after the other, with one open at a time.
  */
 final class ScanCursor implements Cursor {
     private final Plan.Scan scan;
@@ -26,8 +25,8 @@ final class ScanCursor implements Cursor {
     private @Nullable Rows rows;
 
     /**
-     * @param condition null: all documents are wanted
-     * @param tested counts the documents that are held against the condition; null: nobody wants to know
+     * @param condition null to return all documents
+     * @param tested counts the documents that are tested against the condition; may be null
      */
     ScanCursor(Plan.Scan scan, @Nullable Compiled condition, @Nullable Tally tested, Source source, Scope scope) {
         this.scan = scan;

@@ -6,7 +6,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Admits each document once. */
+/** A set of ids that lets each document pass once. */
 final class Seen implements Admission {
     private final Scope scope;
     private final Set<DocumentId> ids = new LinkedHashSet<>();
@@ -31,7 +31,7 @@ final class Seen implements Admission {
         return true;
     }
 
-    /** Gives its memory back: the inner side of a join sees ids anew for each row. */
+    /** Empties the set and releases its memory, as the inner side of a join must for each outer row. */
     void forget() {
         ids.clear();
         if (bytes > 0) {

@@ -9,9 +9,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts its input in memory, one run at a time. A run is the rows that agree in the keys by which the input is sorted
- * already, or the whole input if there are none. With a limit it holds no more rows than are still needed, in a heap
- * whose top is the row to give up next, and it reads no run after the last needed row.
+ * Sorts its input in memory, one run at a time. A run consists of the rows that are equal in the keys by which the
+ * input is already sorted, or of the whole input if there are no such keys. With a limit, the cursor holds only as many
+ * rows as are still needed, in a heap whose top is the next row to discard, and reads no run after the last needed row.
  */
 final class SortCursor implements Cursor {
     private static final long ALL = Long.MAX_VALUE;
@@ -26,14 +26,14 @@ final class SortCursor implements Cursor {
     private long number;
     private boolean ended;
 
-    /** The rest of the current run, the next row last. */
+    /** The remaining rows of the current run, in reverse order. */
     private List<Tuple> run = new ArrayList<>();
 
     /** The first row of the next run. */
     private @Nullable Tuple ahead;
 
     /**
-     * @param presorted how many of the first keys the input is sorted by
+     * @param presorted the number of leading keys by which the input is sorted
      * @param needed how many of the first rows are needed; {@link Long#MAX_VALUE} for all
      */
     SortCursor(Cursor input, Scope scope, KeptTuples memory, List<Plan.SortKey> keys, int presorted, long needed) {

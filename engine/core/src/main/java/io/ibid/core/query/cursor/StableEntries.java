@@ -18,25 +18,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span of an index from its end, but entries with the same keys in the order of their ids, as a sort would leave
- * them. It looks one entry ahead; where several have the same keys it reads these forwards and then passes over them.
- * Where that would repeat a sort for each group of equal keys, it collects the ids of the group instead.
+ * Reads a span of an index backwards, but returns entries with equal keys by ascending id, as a sort would. It looks
+ * one entry ahead. If several entries have equal keys, it reads that group forwards, and then skips it in the backward
+ * scan. Where that would repeat an in-memory sort for each group, it collects the group's ids instead.
  */
 final class StableEntries implements IndexRows {
     private final Plan.IndexScan scan;
     private final Source source;
     private final Scope scope;
     private final IndexRows backwards;
-    /** Whether {@link #backwards} stands on an entry that was not given yet. */
+    /** Whether {@link #backwards} is on an entry that has not been returned yet. */
     private boolean ahead;
 
     private boolean started;
     private Value[] keys = {};
     private @Nullable DocumentId id;
-    /** The entries that have these keys, where there are several. */
+    /** The forward cursor over the current group of equal keys, if the group has several entries. */
     private @Nullable IndexRows same;
 
-    /** The collected entries of a group that are still to come, the next one first. */
+    /** The collected entries of a group that are still to be returned, the next one first. */
     private final Deque<Collected> collected = new ArrayDeque<>();
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -91,7 +91,7 @@ final class StableEntries implements IndexRows {
         return true;
     }
 
-    /** Takes the entry that {@link #backwards} stands on, and looks at the one after it. */
+    /** Makes the entry of {@link #backwards} the current one, and moves that cursor to the following entry. */
     private DocumentId advance() {
         keys = new Value[scan.shape().keys().size()];
         for (int i = 0; i < keys.length; i++) {
@@ -103,7 +103,10 @@ final class StableEntries implements IndexRows {
         return taken;
     }
 
-    /** The keys are long and mostly identical, so entries share them. Equal keys can still differ, as 1 and 1.0 do. */
+    /**
+     * Adds an entry to the collected group. The keys are long and mostly identical, so entries share them. Equal keys
+     * can still differ, as 1 and 1.0 do.
+     */
     private void collect(DocumentId current) {
         scope.limits.check();
         Collected last = collected.peek();

@@ -3,8 +3,8 @@ package io.ibid.core.query.cursor;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts what one operator does. What comes in is what the one before hands on, so that is not counted. Written by the
- * thread that runs it, read by any.
+ * The counters of one operator. Its input is the previous operator's output, so the input is not counted. The executing
+ * thread writes the counters, and any thread may read them.
  */
 final class Tally {
     private static final int ROWS = 0;
@@ -13,22 +13,22 @@ final class Tally {
 
     private final AtomicLongArray numbers = new AtomicLongArray(3);
 
-    /** A row continued. */
+    /** Counts a row that the operator has passed on. */
     void row() {
         add(ROWS, 1);
     }
 
-    /** Time was spent computing. */
+    /** Adds time spent computing. */
     void computed(long ns) {
         add(COMPUTING_NS, ns);
     }
 
-    /** Time was spent in the store. */
+    /** Adds time spent in the store. */
     void stored(long ns) {
         add(STORE_NS, ns);
     }
 
-    /** Nobody else writes, so nothing has to be waited for. */
+    /** Adds to a counter. Only one thread writes, so no atomic update is needed. */
     private void add(int number, long more) {
         numbers.lazySet(number, numbers.get(number) + more);
     }

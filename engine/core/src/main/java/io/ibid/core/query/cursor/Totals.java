@@ -27,7 +27,7 @@ public final class Totals {
         }
     }
 
-    /** One value per aggregate, for {@link Scope#aggregates}. */
+    /** Returns one value per aggregate, for {@link Scope#aggregates}. */
     public Value[] results() {
         Value[] results = new Value[accumulators.length];
         for (int i = 0; i < results.length; i++) {

@@ -10,7 +10,7 @@ import io.ibid.core.value.ValueOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A row set aside by a sort: where the scope stood, and the values it is sorted by. */
+/** A row that a sort has buffered: the state of the scope, and the values of the sort keys. */
 record Tuple(
         @Nullable Row[] rows,
         Value[] groupKeys,
@@ -46,7 +46,7 @@ record Tuple(
         return bytes;
     }
 
-    /** Whether the values of the first keys are the same. */
+    /** Returns whether the leading sort keys of both tuples are equal. */
     boolean agrees(Tuple other, int first) {
         for (int i = 0; i < first; i++) {
             if (ValueOrder.compare(keys[i], other.keys[i]) != 0) {
@@ -56,10 +56,7 @@ record Tuple(
         return true;
     }
 
-    /**
-     * In the order of the keys; where they are equal, documents in that of their ids, and other rows in that of
-     * arrival.
-     */
+    /** Compares by the sort keys. Ties between documents are ordered by id, and other ties by arrival. */
     int compareTo(Tuple other, List<Plan.SortKey> sortKeys) {
         for (int i = 0; i < keys.length; i++) {
             int order = ValueOrder.compare(keys[i], other.keys[i]);
@@ -75,7 +72,7 @@ record Tuple(
         return order == 0 ? Long.compare(number, other.number) : order;
     }
 
-    /** What the row was made of, when that is a single document. */
+    /** Returns the document that the row came from, or null if it did not come from a single document. */
     private @Nullable Row document() {
         return rows.length > 1 || groupKeys.length > 0 || aggregates.length > 0 ? null : rows[0];
     }

@@ -4,7 +4,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** An answer that was computed. */
+/** A result row that was computed, as opposed to a stored document. */
 public record ComputedRow(Value.Struct value) implements ResultRow {
 
     @Override

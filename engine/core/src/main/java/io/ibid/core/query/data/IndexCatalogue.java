@@ -3,14 +3,14 @@ package io.ibid.core.query.data;
 import java.util.List;
 
 /**
- * The finished indexes of a {@link Source}. Immutable; any thread. It is the same instance as long as no index appears,
- * disappears or gets finished: statements keep the access paths they chose for an instance.
+ * The finished indexes of a {@link Source}. Immutable and thread-safe. The instance stays the same until an index is
+ * finished or dropped, because statements cache their candidate indexes for each instance.
  */
 public interface IndexCatalogue {
 
     /** No indexes at all. */
     IndexCatalogue EMPTY = collection -> List.of();
 
-    /** The indexes of a user collection, sorted by name; empty when it has none or does not exist. */
+    /** Returns the indexes of a user collection, sorted by name. The list is empty if the collection does not exist. */
     List<IndexShape> of(String collection);
 }

@@ -5,44 +5,44 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over entries of an index, in its order or reversed; holds a snapshot until closed. After {@link #next} was
- * true the other methods tell of that entry.
+ * A cursor over the entries of an index, forwards or backwards. It holds a snapshot until it is closed. After
+ * {@link #next} has returned true, the other methods describe the current entry.
  *
- * <p>A field with variants of several types has an entry for each of them. Under {@link Typing#FLEXIBLE} a cursor gives
- * only the entries of visible documents with the values that are visible, so each document once, and {@link #key} and
- * {@link #id} are enough to answer with. Under another typing it may give more, and only {@link #row} tells which of
- * them count.
+ * <p>A field with variants of several types has an entry for each variant. Under {@link Typing#FLEXIBLE}, a cursor
+ * returns only the entries with the visible values of visible documents. So it returns each document once, and
+ * {@link #key} and {@link #id} suffice for a result. Under another typing it may return more entries, and only
+ * {@link #row} shows which of them count.
  */
 public interface IndexRows extends AutoCloseable {
 
-    /** Moves to the next entry; false after the last one. */
+    /** Moves to the next entry, and returns false after the last one. */
     boolean next();
 
-    /** The value of key number {@code i}, exactly as in the document ({@code 1} and {@code 1.0} are told apart). */
+    /** Returns the value of key number {@code i}, exactly as in the document, so {@code 1} differs from {@code 1.0}. */
     Value key(int i);
 
     DocumentId id();
 
     /**
-     * Reads the document. Null when it is not visible, or has not just these keys under this typing: so through its
-     * rows a scan gives every document of its span once, and no other.
+     * Reads the document. Returns null if the document is not visible, or has other keys under this typing. So the rows
+     * of a scan are exactly the documents of its span, each once.
      */
     @Nullable
     Row row();
 
     /**
-     * Moves before the first entry of another span of the same index, in the same order and snapshot, which costs less
-     * than opening it.
+     * Moves before the first entry of another span of the same index, with the same order and snapshot. That is cheaper
+     * than opening a new cursor.
      *
-     * @return false when that cannot be done; then nothing has changed
+     * @return false if the cursor cannot be reset, in which case it is unchanged
      */
     default boolean reset(Span span) {
         return false;
     }
 
     /**
-     * Whether the entry at hand had to be sorted with its neighbours, so that opening a span among them would read them
-     * all again.
+     * Returns whether the current entry had to be sorted with its neighbours, so that opening a span among them would
+     * read them all again.
      */
     default boolean isSortedInMemory() {
         return false;

@@ -8,21 +8,21 @@ public sealed interface Modification {
 
     Path path();
 
-    /** Assigns; an object given to a MAP merges. The value is never MISSING. */
+    /** Assigns a value, which is never MISSING. An object that is assigned to a MAP is merged into it. */
     record Set(Path path, Value value) implements Modification {}
 
-    /** Makes the field MISSING, a map with all its children. */
+    /** Removes the field, and a map with all its children. */
     record Unset(Path path) implements Modification {}
 
-    /** Adds to a COUNTER, which an absent field becomes. */
+    /** Adds to a COUNTER. An absent field becomes a COUNTER. */
     record Increment(Path path, long amount) implements Modification {}
 
-    /** Sets a COUNTER and discards increments it has not seen. */
+    /** Sets a COUNTER, and discards the increments that this write has not seen. */
     record Restart(Path path, long value) implements Modification {}
 
     /** Adds to a PN_COUNTER; the amount is an integer or a float. */
     record PnIncrement(Path path, Value amount) implements Modification {}
 
-    /** {@code -> default()}: null for a REGISTER, {@code {}} for a MAP; the other types refuse it. */
+    /** {@code -> default()}: writes null to a REGISTER and {@code {}} to a MAP, and fails for the other types. */
     record Default(Path path) implements Modification {}
 }

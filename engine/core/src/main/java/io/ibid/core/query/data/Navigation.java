@@ -4,7 +4,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** Steps into values. A step that does not exist leads to MISSING; so does every step from there. */
+/** Follows paths into values. A step that does not exist yields MISSING, and so does every step from MISSING. */
 public final class Navigation {
 
     private Navigation() {}
@@ -13,7 +13,7 @@ public final class Navigation {
         return base instanceof Value.Struct struct ? struct.get(name) : Value.MISSING;
     }
 
-    /** Follows the keys of the path from that index on. */
+    /** Follows the keys of the path, starting at the given index. */
     public static Value follow(Value base, Path path, int from) {
         List<String> keys = path.keys();
         Value value = base;
@@ -23,7 +23,7 @@ public final class Navigation {
         return value;
     }
 
-    /** A negative index counts from the end. */
+    /** Returns an element of an array, or MISSING. A negative index counts from the end. */
     public static Value element(Value base, long index) {
         if (!(base instanceof Value.Array(List<Value> elements))) {
             return Value.MISSING;

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * A source that holds only the documents that a statement may read. Every plan reads through {@link Source}, so no plan
  * can see more.
  *
- * <p>The store's statistics count unreadable documents too, and an estimate for a value would tell whether one of them
- * has that value. A collection that is not wholly readable therefore has nominal estimates, which depend on the shape
- * of a span alone. Neither the numbers of EXPLAIN nor the choice of a plan depend on unreadable documents. Index
+ * <p>The store's statistics count unreadable documents too, and an estimate for a value would reveal whether one of
+ * them has that value. A collection that is not wholly readable therefore has nominal estimates, which depend only on
+ * the shape of a span. So neither the numbers of EXPLAIN nor the choice of a plan depend on unreadable documents. Index
  * definitions are not hidden from the planner.
  *
  * @param limits checked while unreadable documents are skipped
@@ -111,7 +111,7 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
                         .toList();
     }
 
-    /** Whether a row that is about a collection or an index is shown. */
+    /** Returns whether a row about a collection or an index is visible. */
     private boolean isListed(Value.Struct row) {
         if (row.get("collection") instanceof Value.Text(String collection)) {
             return access.mayReadSome(collection);
@@ -152,8 +152,7 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         }
 
         /**
-         * The statement's condition never sees an unreadable document: an error or a warning of it could quote the
-         * document.
+         * Tests readability first, because an error or a warning of the statement's condition could quote the document.
          */
         @Override
         public @Nullable Row next(Predicate<Row> test) {

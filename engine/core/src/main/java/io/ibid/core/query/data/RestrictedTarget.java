@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction that rejects the writes that a statement may not make, which fails the whole statement.
  *
  * <p>UPDATE, DELETE and EVICT find their documents in a {@link RestrictedSource}, so an error names only a readable
- * document, or an id that the statement supplied. INSERT needs the write rule alone. Its outcome can tell that an
+ * document, or an id that the statement supplied. INSERT needs only the write rule. Its outcome can reveal that an
  * unreadable document exists, but must not depend on that document's values.
  */
 public record RestrictedTarget(Target target, DocumentAccess access, WorkLimits limits) implements Target {
@@ -45,7 +45,7 @@ public record RestrictedTarget(Target target, DocumentAccess access, WorkLimits 
         if (access.mayRead(collection, id)) {
             return target.insert(collection, document, typing, policy, initial);
         }
-        // These two forms write only what differs, so they would confirm a guess of the document's values.
+        // These two forms write only the fields that differ, so they would confirm a guess of the document's values.
         if (initial || policy == Conflict.UPDATE_LOCAL_DIFF) {
             throw denied("Cannot insert " + named(collection, id) + " with "
                     + (initial ? "INITIAL DOCUMENTS" : "DO UPDATE_LOCAL_DIFF")

@@ -6,67 +6,68 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
 /**
- * One visible document as a statement sees it: typed by the {@link Typing} it was asked for, so that an invisible
- * variant of a field is simply MISSING. Immutable; stays valid after its {@link Rows} moved on or were closed.
+ * One visible document as a statement sees it under its {@link Typing}: an invisible variant of a field is MISSING.
+ * Immutable, and stays valid after its {@link Rows} have advanced or are closed.
  */
 public interface Row {
 
-    /** The document's {@code _id}. */
+    /** Returns the document's {@code _id}. */
     Value id();
 
-    /** The document's {@code _id} as a key; override it where the key is at hand. */
+    /** Returns the document's {@code _id} as a key. An implementation that already has the key overrides this. */
     default DocumentId documentId() {
         return DocumentId.of(id());
     }
 
     /**
-     * The value of one field, MISSING when there is none or when the path leads through something that is no object.
-     * Navigates through maps, registers that hold an object and attachment tokens alike, and decodes nothing but the
-     * result. The path is never empty and never begins with {@code _id}.
+     * Returns the value of one field, or MISSING if it does not exist or the path crosses a value that is not an
+     * object. The path may lead through maps, registers that hold an object, and attachment tokens, and only the result
+     * is decoded. The path is never empty, and never begins with {@code _id}.
      */
     Value field(Path path);
 
     /**
-     * How a field compares with a value, as {@link Comparison#order}; override it where the field need not be decoded
-     * for that.
+     * Compares a field with a value, as {@link Comparison#order} does. An implementation that can do so without
+     * decoding the field overrides this.
      */
     default int compare(Path path, Value value) {
         return Comparison.order(field(path), value);
     }
 
-    /** The whole document, {@code _id} included. */
+    /** Returns the whole document, including {@code _id}. */
     Value.Struct document();
 
-    /** Whether the stored forms show, without decoding, that both documents are equal. False proves nothing. */
+    /** Returns true if the stored forms show, without decoding, that both documents are equal. False proves nothing. */
     default boolean isStoredLike(Row other) {
         return false;
     }
 
-    /** Writes what {@link #document} returns as JSON, without building it where the stored form allows. */
+    /** Writes {@link #document} as JSON, without building it if the stored form allows that. */
     void appendJson(StringBuilder out);
 
     /**
-     * One object per concurrent value of the field, the winner first: {@code value}, {@code type}, {@code time} (epoch
-     * ms), {@code author} (hexadecimal); one element when there is no conflict, MISSING when the field is.
+     * Returns one object per concurrent value of the field, the winner first, with {@code value}, {@code type},
+     * {@code time} (epoch ms) and {@code author} (hexadecimal). Without a conflict the array has one element. For a
+     * missing field the result is MISSING.
      */
     Value siblings(Path path);
 
     /**
-     * What the JSON of the document does not tell: an array of {@code {path, type}} for each counter, attachment,
-     * binary value and object that is a register. MISSING when there is none.
+     * Returns the types that the document's JSON does not show: an array of {@code {path, type}} for each counter,
+     * attachment, binary value, and object that is a register. Returns MISSING if there are none.
      */
     default Value fieldTypes() {
         return Value.MISSING;
     }
 
     /**
-     * An array of {@code {path, values}} for each field with concurrent values, which are those of {@link #siblings}.
-     * MISSING when there is none.
+     * Returns an array of {@code {path, values}} for each field with concurrent values, in the form of
+     * {@link #siblings}. Returns MISSING if there are none.
      */
     default Value conflicts() {
         return Value.MISSING;
     }
 
-    /** Roughly what keeping this row costs in heap bytes; a sort accounts for its rows with it. */
+    /** Estimates the heap size of this row, by which a sort accounts for its rows. */
     int memoryBytes();
 }

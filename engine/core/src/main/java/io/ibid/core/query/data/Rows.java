@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /** A forward cursor over rows; holds a snapshot until closed. */
 public interface Rows extends AutoCloseable {
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     @Nullable
     Row next();
 
     /**
-     * The next row that passes a test, or null after the last one.
+     * Returns the next row that passes a test, or null after the last one.
      *
-     * @param test must not keep what it is shown: a row that does not pass may give its bytes to the one after it
+     * @param test must not keep its argument, because the bytes of a row that fails may be reused for the next row
      */
     default @Nullable Row next(Predicate<Row> test) {
         Row row = next();

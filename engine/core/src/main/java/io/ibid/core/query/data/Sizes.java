@@ -2,13 +2,13 @@ package io.ibid.core.query.data;
 
 import io.ibid.core.value.Value;
 
-/** Roughly how many bytes of heap values take, for {@code Memory}. */
+/** Estimates the heap size of values, for {@code Memory}. */
 public final class Sizes {
-    /** An object header with a reference to it. */
+    /** The size of an object header and a reference to the object. */
     public static final int OBJECT = 24;
     /**
-     * More than any statement may have. A value can hold another one many times, and that one a third: nobody shall
-     * count to the end then.
+     * The size at which counting stops; it exceeds any statement's limit. A value can hold another many times, and that
+     * one a third, so counting to the end could take exponential time.
      */
     private static final long ENOUGH = 4L << 30;
 
@@ -19,12 +19,17 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /** What an array of so many bytes occupies: from half a region on, the garbage collector gives it whole regions. */
+    /**
+     * Returns the heap size of a byte array. From half a region on, the garbage collector gives an array whole regions.
+     */
     public static long ofArray(long bytes) {
         return bytes < REGION_BYTES / 2 ? bytes : Math.ceilDiv(bytes + OBJECT, REGION_BYTES) * REGION_BYTES;
     }
 
-    /** One character beyond Latin-1 makes the JVM keep two bytes for each. Short strings are not worth the look. */
+    /**
+     * Returns the bytes of a string's characters. One character beyond Latin-1 makes the JVM use two bytes for each.
+     * Short strings are not inspected.
+     */
     private static long bytesOf(String text) {
         if (text.length() <= SHORT_CHARS) {
             return text.length();

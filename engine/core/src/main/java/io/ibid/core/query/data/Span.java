@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Neighbouring entries of an index: those whose first keys have the given values and whose next key lies between two
- * bounds, in the total order of {@link io.ibid.core.value.ValueOrder}. Bounds are about values, whatever the direction
- * of the key. Values that the order calls equal are equal ({@code 1} finds {@code 1.0}).
+ * A contiguous range of an index: the entries whose leading keys have the given values, and whose next key lies between
+ * two bounds in the total order of {@link io.ibid.core.value.ValueOrder}. The bounds refer to values, whatever the
+ * direction of the key. Equality is that of the order, so {@code 1} finds {@code 1.0}.
  *
- * @param equal the values of the first keys, MISSING and null like any other; at most as many as the index has keys
- * @param low null: from the least value on; both bounds are null when there is no next key
- * @param high null: up to and with MISSING, the greatest value
+ * @param equal the values of the leading keys, which may be MISSING or null; at most as many as the index has keys
+ * @param low null for no lower bound. Both bounds are null if there is no next key
+ * @param high null for no upper bound, which includes MISSING, the greatest value
  */
 public record Span(
         List<Value> equal, @Nullable Bound low, @Nullable Bound high) {
@@ -23,6 +23,6 @@ public record Span(
         equal = List.copyOf(equal);
     }
 
-    /** One end of a range; {@code included} says whether the value itself is in it. */
+    /** One end of a range, which is inclusive if {@code included} is true. */
     public record Bound(Value value, boolean included) {}
 }

@@ -7,9 +7,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * A row of a system collection. It has no CRDT types, so it is given some: objects are MAPs and everything else is a
- * REGISTER, which is what strict mode and type definitions then see. An attachment token can also be declared an
- * ATTACHMENT.
+ * A row of a system collection. It has no CRDT types, so for strict mode and type definitions its objects count as MAPs
+ * and all other values as REGISTERs. An attachment token can also be declared as an ATTACHMENT.
  */
 public final class StructRow implements Row {
     private final Value.Struct document;
@@ -66,7 +65,7 @@ public final class StructRow implements Row {
         Json.append(out, document);
     }
 
-    /** Nothing here is ever in conflict. */
+    /** Returns the field as its only sibling, because a system row has no conflicts. */
     @Override
     public Value siblings(Path path) {
         Value value = field(path);

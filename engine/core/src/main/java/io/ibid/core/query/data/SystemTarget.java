@@ -5,26 +5,26 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of those {@code system:} collections that statements may add and remove. Whatever is done is done at once
- * and for good, whatever becomes of the transaction.
+ * The {@code system:} collections in which statements may insert and delete rows. Each change takes effect at once,
+ * even if the transaction is rolled back.
  */
 public interface SystemTarget {
     /** The collection whose rows DELETE passes to {@link Target#giveUp} instead, as part of the transaction. */
     String UNDELIVERED = "undelivered";
 
-    /** Likewise for {@link Target#dismissLoss}. */
+    /** The collection whose rows DELETE passes to {@link Target#dismissLoss} instead, as part of the transaction. */
     String LOSSES = "losses";
 
     /**
-     * Adds a row.
+     * Inserts a row.
      *
-     * @return its id; null when there is one like it and the policy is not {@link Target.Conflict#FAIL}
-     * @throws io.ibid.core.error.IbidException there is one like it and the policy is {@link Target.Conflict#FAIL}, or
-     *     the collection cannot have such a row
+     * @return its id, or null if an equivalent row exists and the policy is not {@link Target.Conflict#FAIL}
+     * @throws io.ibid.core.error.IbidException if an equivalent row exists and the policy is
+     *     {@link Target.Conflict#FAIL}, or if the collection cannot hold such a row
      */
     @Nullable
     DocumentId insert(String name, Value.Struct row, Target.Conflict policy);
 
-    /** Removes a row; false when there is none of that id that statements may remove. */
+    /** Deletes a row, and returns false if there is no row with that id that statements may delete. */
     boolean delete(String name, DocumentId id);
 }

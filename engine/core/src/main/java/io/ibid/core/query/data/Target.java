@@ -6,33 +6,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read-write transaction as a mutating statement sees it. A statement that throws leaves it to the caller to undo
- * what it wrote.
+ * One read-write transaction as a mutating statement sees it. If a statement throws, its caller must undo the
+ * statement's writes.
  *
- * <p>Refusals are {@link io.ibid.core.error.IbidException}s with the bare text
- * ({@code Unsupported DML operation on REGISTER field "obj"}); the statement adds the prefix that
- * {@code query/evaluation} has and the place in its text.
+ * <p>A rejected write throws an {@link io.ibid.core.error.IbidException} with the bare message, such as
+ * {@code Unsupported DML operation on REGISTER field "obj"}. The statement adds the prefix of {@code query/evaluation}
+ * and the position in its text.
  */
 public interface Target {
 
-    /** Reads with the transaction's own writes. A cursor of it shows the state at the moment it was opened. */
+    /**
+     * Returns a source that includes the transaction's own writes. Each of its cursors sees the state at the cursor's
+     * opening.
+     */
     Source source();
 
     /**
-     * Tells of documents that are inserted next, so that they can be looked up together. Changes nothing, and refuses
-     * nothing.
+     * Announces the documents that are inserted next, so that their ids can be looked up together. It has no effect on
+     * the result, and never rejects a document.
      */
     default void expect(String collection, List<Value> documents) {}
 
     /**
-     * Writes one document. Fields that the payload lacks are never removed.
+     * Writes one document. Fields that it lacks are never removed.
      *
-     * @param document {@code _id} inside, or absent to have one made; an id is already checked with
-     *     {@link DocumentId#of}
-     * @param initial written at the beginning of time; policy is then {@link Conflict#NOTHING}
-     * @return the id that was written, null when nothing was
-     * @throws io.ibid.core.error.IbidException the id exists and the policy is {@link Conflict#FAIL}, or a value does
-     *     not fit the declared type
+     * @param document has an {@code _id} that {@link DocumentId#of} has checked, or none to have one generated
+     * @param initial whether to write with the oldest possible timestamp; the policy is then {@link Conflict#NOTHING}
+     * @return the id that was written, or null if nothing was written
+     * @throws io.ibid.core.error.IbidException if the id exists and the policy is {@link Conflict#FAIL}, or if a value
+     *     does not fit the declared type
      */
     @Nullable
     DocumentId insert(String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial);
@@ -40,31 +42,31 @@ public interface Target {
     /**
      * Changes fields of one visible document.
      *
-     * @param modifications no two on one path, and no path the beginning of another
-     * @return false when there is no such visible document
+     * @param modifications their paths differ, and none is a prefix of another
+     * @return false if there is no such visible document
      */
     boolean update(String collection, DocumentId id, List<Modification> modifications, Typing typing);
 
-    /** Removes the document everywhere; false when there is no such visible document. */
+    /** Deletes the document on all peers, and returns false if there is no such visible document. */
     boolean delete(String collection, DocumentId id);
 
-    /** Evicts the document on this device only; false when there is no such visible document. */
+    /** Evicts the document from this device only, and returns false if there is no such visible document. */
     boolean evict(String collection, DocumentId id);
 
     /**
-     * Discards a user's undelivered changes of a document, visible or hidden, and the contents whose tokens they have
-     * added. Those of the present user go with the whole document, which a subscription then brings back.
+     * Discards a user's undelivered changes of a visible or hidden document, and the blobs whose tokens these changes
+     * have added. For the present user the whole document is removed, and a subscription then brings it back.
      *
      * @param userId null for the present user
-     * @return false when there is nothing of that user and document
+     * @return false if that user has no undelivered work in that document
      */
     default boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
         return false;
     }
 
     /**
-     * Stops delivering one content of a user's document, and leaves the document as it is. False when it is not
-     * undelivered.
+     * Stops delivering one blob of a user's document, and leaves the document as it is. Returns false if the blob is
+     * not undelivered.
      */
     default boolean giveUpContent(String collection, DocumentId id, @Nullable String userId, String attachmentId) {
         return false;
@@ -75,26 +77,26 @@ public interface Target {
         return false;
     }
 
-    /** As {@link #giveUp} for the present user, but only if a change of the document was refused. */
+    /** Like {@link #giveUp} for the present user, but only if a remote peer has refused a change of the document. */
     default boolean giveUpRefused(String collection, DocumentId id) {
         return false;
     }
 
-    /** The rows of {@code system:} collections. */
+    /** Returns the target for changes of {@code system:} collections. */
     SystemTarget system();
 
-    /** What is to be told about the documents written since the last call. */
+    /** Returns the warnings about the documents written since the last call. */
     default List<Warning> warnings() {
         return List.of();
     }
 
-    /** What INSERT does with an id that exists here. */
+    /** What INSERT does if the id exists in the local store. */
     enum Conflict {
         FAIL,
         NOTHING,
         /** Writes every supplied field, changed or not. */
         UPDATE,
-        /** Writes the supplied fields that differ from what is seen. */
+        /** Writes the supplied fields that differ from the visible values. */
         UPDATE_LOCAL_DIFF
     }
 }

@@ -9,10 +9,12 @@ import java.util.TreeMap;
 /**
  * How one collection's fields are typed within a statement.
  *
- * @param declared the statement's definitions; a field declared so shows and takes this variant only. Parents of a
- *     declared field are declared as MAP
- * @param strict undeclared fields are registers: the other variants are invisible, and writes to them are refused
- * @param objects what an undeclared object that is written becomes: {@link FieldType#MAP} or {@link FieldType#REGISTER}
+ * @param declared the statement's type definitions. A declared field is read and written only as that type, and its
+ *     parents are declared as MAP
+ * @param strict whether undeclared fields are registers, so that their other variants are invisible and cannot be
+ *     written
+ * @param objects the type with which an undeclared object is written: {@link FieldType#MAP} or
+ *     {@link FieldType#REGISTER}
  */
 public record Typing(SortedMap<Path, FieldType> declared, boolean strict, FieldType objects) {
 

@@ -4,8 +4,8 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something about a statement that worked but probably not as meant. Never changes a result.
+ * A warning about a statement that worked, but probably not as intended. It never changes a result.
  *
- * @param id the document concerned, if one is
+ * @param id the document concerned, or null
  */
 public record Warning(@Nullable Value id, String description) {}

@@ -22,11 +22,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs ADVISE: thinks of indexes, lets the planner plan as if they were there, and suggests those that it would use and
- * that make the statement much cheaper.
+ * Runs ADVISE. It proposes indexes, lets the planner plan as if they existed, and suggests those that the planner would
+ * use and that make the statement much cheaper.
  */
 public final class Adviser {
-    /** What is left of the price when an index is worth to be suggested. */
+    /** The greatest ratio of the cost with an index to the cost without it, at which the index is suggested. */
     private static final double WORTHWHILE = 0.8;
 
     private final StatementKind kind;
@@ -40,9 +40,9 @@ public final class Adviser {
     }
 
     /**
-     * Makes the one row of the answer.
+     * Returns the result, which has one row.
      *
-     * @param schema where what is suggested is created; null: nowhere
+     * @param schema where the suggested indexes are created; null to create none
      */
     public Result advise(Program.Advise advise, @Nullable Schema schema) {
         List<IndexProposals.Proposal> suggested = new ArrayList<>();
@@ -86,7 +86,7 @@ public final class Adviser {
         return new FinishedResult(kind, List.of(new ComputedRow(row)), List.of(), scope.warnings());
     }
 
-    /** One FROM term of what is helped. */
+    /** One FROM term of the inner statement. */
     private record Part(Access access, Demand demand) {}
 
     private static List<Part> parts(Program helped) {
@@ -114,7 +114,7 @@ public final class Adviser {
         return AccessChooser.price(part.access, part.demand, with, scope);
     }
 
-    /** Those of the proposals that a plan made with all of them uses, if that plan is worth it. */
+    /** Plans with all proposals, and returns those that the plan uses, or none if the plan is not cheap enough. */
     private List<IndexProposals.Proposal> worthwhile(
             Part part, AccessChooser.Choice now, List<IndexProposals.Proposal> proposals) {
         List<IndexShape> indexes = proposals.stream()
@@ -136,7 +136,7 @@ public final class Adviser {
         return worthwhile;
     }
 
-    /** The indexes that a plan for rows reads. */
+    /** Adds the indexes that a plan reads to the set. */
     private static void collect(Plan plan, Set<IndexShape> indexes) {
         switch (plan) {
             case Plan.IndexScan scan -> indexes.add(scan.shape());

@@ -4,7 +4,7 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.SeenKeys;
 
-/** The ids that one INSERT was given, packed and counted as the statement's memory. Confined to the statement. */
+/** The ids that one INSERT was given, packed and charged to the statement's memory. Confined to the statement. */
 final class DistinctIds {
     private final Scope scope;
     private final WrittenIds ids = new WrittenIds();
@@ -15,7 +15,7 @@ final class DistinctIds {
         this.scope = scope;
     }
 
-    /** False when the id was added before. */
+    /** Adds an id, and returns false if it was added before. */
     boolean add(DocumentId id) {
         long tableBytes = seen.memoryBytes();
         boolean isNew = seen.put(id, ids.size()) < 0;

@@ -41,9 +41,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one program once. Confined to one call, a streamed result included. */
+/** Runs one program once. Confined to one call, which includes the reading of a streamed result. */
 public final class Execution {
-    /** How many documents are looked up together: few, because all that is found is in memory then. */
+    /**
+     * The number of documents that an INSERT looks up together. It is small, because all found documents are then in
+     * memory.
+     */
     private static final int EXPECTED = 16;
 
     private final String text;
@@ -55,9 +58,7 @@ public final class Execution {
     private @Nullable Plan plan;
     private long planNs;
 
-    /**
-     * @param profile null: none is asked for
-     */
+    /** @param profile null unless the statement is profiled */
     public Execution(String text, Value.Struct arguments, Scope scope, StatementKind kind, @Nullable Profile profile) {
         this.text = text;
         this.arguments = arguments;
@@ -95,7 +96,7 @@ public final class Execution {
                 chosen == null ? 0 : Sizes.of(arguments));
     }
 
-    /** The row that tells what the execution took; null when nobody asks. */
+    /** Returns the row with the execution's profile, or null if the statement is not profiled. */
     private @Nullable ResultRow profileRow(Program program, Source source, long rows) {
         if (profile == null) {
             return null;
@@ -134,7 +135,10 @@ public final class Execution {
         return inserting.written.result();
     }
 
-    /** Earlier releases accepted such names, so a collection that has documents stays usable. */
+    /**
+     * Rejects a new collection whose name begins with {@code system:}. Earlier releases accepted such names, so a
+     * collection that has documents stays usable.
+     */
     private void requireUnreservedName(Term into, Target target) {
         String name = into.collection();
         if (!into.system() && name.startsWith("system:") && target.source().count(name) == 0) {
@@ -147,7 +151,8 @@ public final class Execution {
     }
 
     /**
-     * A SELECT over the collection that is inserted into is read to its end first, or it would meet its own documents.
+     * Inserts the rows of a SELECT. One that reads the target collection is read to its end first, or it would see its
+     * own inserts.
      */
     private void addSelected(Program.Insert insert, Selection selection, Target target, Inserting inserting) {
         boolean own = selection.terms().stream()
@@ -174,7 +179,7 @@ public final class Execution {
         }
     }
 
-    /** An INSERT at work. */
+    /** The state of a running INSERT. */
     private final class Inserting {
         private final Program.Insert insert;
         private final Target target;
@@ -312,7 +317,7 @@ public final class Execution {
                 }
             }
         }
-        // A refused deletion or a hidden copy is no row. Only a statement that does nothing but name ids can mean one.
+        // A refused deletion or a hidden copy is not a row, so only a statement that merely names ids can select one.
         if (named != null
                 && remove.rows().access().conditions().isEmpty()
                 && remove.rows().bounds().areOpen()) {
@@ -359,7 +364,7 @@ public final class Execution {
         private final Target target;
         private final WrittenIds ids = new WrittenIds();
         private final List<ResultRow> rows = new ArrayList<>();
-        /** Set when RETURNING aggregates the documents. */
+        /** The aggregates of RETURNING; null if it has none. */
         private final @Nullable Totals totals;
 
         Written(Program program, @Nullable Plan returning, Target target) {
@@ -371,7 +376,7 @@ public final class Execution {
                     : null;
         }
 
-        /** @param document asked only for RETURNING */
+        /** @param document called only for RETURNING */
         void add(DocumentId id, Supplier<@Nullable Row> document) {
             scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
             target.warnings().forEach(scope.warnings()::add);
@@ -406,7 +411,7 @@ public final class Execution {
         }
     }
 
-    /** How a value is shown in a message. */
+    /** Formats a value for a message, cut off after 80 characters. */
     private static String shown(Value value) {
         String json = value instanceof Value.Missing ? "MISSING" : Json.write(value);
         return json.length() <= 80 ? json : json.substring(0, json.offsetByCodePoints(0, 80)) + "...";
@@ -416,7 +421,7 @@ public final class Execution {
         return QueryException.at(QUERY_EVALUATION, message, text, at);
     }
 
-    /** Gives a place to an error that has none. */
+    /** Adds a position in the statement to an error that has none. */
     private QueryException placed(IbidException error, int at) {
         if (error instanceof QueryException query) {
             return query.place() != null ? query : QueryException.at(query.code(), query.bareText(), text, at, query);
@@ -428,7 +433,10 @@ public final class Execution {
         return error.getMessage() == null ? error.code().text() : error.getMessage();
     }
 
-    /** An error as the caller gets it: one of evaluation has the prefix, wherever it comes from. */
+    /**
+     * Returns the error as the caller receives it: every evaluation error gets the standard prefix, wherever it was
+     * thrown.
+     */
     public RuntimeException told(RuntimeException failure) {
         return failure instanceof IbidException error
                         && error.code() == ErrorCode.QUERY_EVALUATION

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source as it would be with more indexes, to plan with and not to read. How many entries a span of theirs would have
- * is counted in a sample of the documents.
+ * A source with additional, hypothetical indexes, which can be planned with but not read. The entries of their spans
+ * are estimated from a sample of the documents.
  */
 final class HypotheticalSource implements Source {
     private final Source source;
@@ -64,7 +64,9 @@ final class HypotheticalSource implements Source {
         return found * estimate(index.collection()) / sample.size();
     }
 
-    /** The first documents, which are as good as any: their order says nothing but what the ids do. */
+    /**
+     * Returns the first documents as a sample. They are as good as any, because their order depends only on their ids.
+     */
     private List<Row> sample(String collection) {
         List<Row> sample = new ArrayList<>();
         long bytesLeft = scope.limits.availableBytes() / 4;

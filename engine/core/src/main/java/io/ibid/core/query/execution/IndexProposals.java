@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Thinks of indexes that may help one selection: the fields it compares for equality, then those it sorts by, then one
- * that it compares otherwise, then whatever else it reads if entries could answer it alone. For an OR, one for each
- * branch.
+ * Proposes indexes that may help one selection. The keys are the fields that it compares for equality, then those that
+ * it sorts by, then one that it compares by range, and then the other fields that it reads, if the index can cover them
+ * all. For an OR, it proposes one index for each branch.
  */
 final class IndexProposals {
-    /** Longer entries cost every write more than they spare a reader. */
+    /** The most keys of a proposed covering index. Longer entries cost every write more than they save a reader. */
     private static final int COVERING_KEYS_MAX = 6;
 
     private final Access access;
@@ -31,7 +31,7 @@ final class IndexProposals {
         this.demand = demand;
     }
 
-    /** An index and what it is good for. */
+    /** A proposed index, with the reason for it. */
     record Proposal(IndexShape index, String reason) {}
 
     List<Proposal> list() {
@@ -60,7 +60,8 @@ final class IndexProposals {
     }
 
     /**
-     * @param whole whether these are all conditions, so that the index may also sort and cover
+     * @param whole whether these are all of the conditions, so that the index may also provide the order and cover the
+     *     query
      */
     private void add(List<Proposal> proposals, List<Restriction> restrictions, boolean whole) {
         Set<Path> equal = new LinkedHashSet<>();
@@ -125,7 +126,9 @@ final class IndexProposals {
         }
     }
 
-    /** Adds what is read besides, if entries can hold all of it and something is added by that. */
+    /**
+     * Adds the other fields that the statement reads as keys, if the index can then cover it. Returns whether it does.
+     */
     private boolean cover(List<IndexShape.Key> keys) {
         FieldUse use = demand.use();
         for (Access.Condition condition : access.conditions()) {

@@ -9,8 +9,8 @@ public interface Procedures {
     /**
      * {@code system_request_support_bundle}: builds and stores a support bundle.
      *
-     * @param metadata strings by name, for the bundle's attachment
-     * @throws io.ibid.core.error.IbidException when the request is rejected or fails
+     * @param metadata named strings for the bundle's attachment
+     * @throws io.ibid.core.error.IbidException if the request is rejected or fails
      */
     Value.Struct requestSupportBundle(Value.Struct metadata);
 }

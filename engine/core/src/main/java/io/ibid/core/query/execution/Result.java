@@ -8,32 +8,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an execution yields. A SELECT that needs no sort computes its rows while they are asked for, so it holds its
- * snapshot and can still fail until it is closed; a mutation has done all its work when the result is there. Confined
- * to one caller.
+ * The result of an execution. A SELECT that needs no sort computes its rows on demand, so it holds its snapshot and can
+ * still fail until it is closed. A mutation has done all its work when its result is returned. Confined to one caller.
  */
 public interface Result extends AutoCloseable {
 
     StatementKind kind();
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     @Nullable
     ResultRow next();
 
     /**
-     * The rows that are left.
+     * Returns all remaining rows.
      *
-     * @throws io.ibid.core.error.IbidException {@code query/evaluation} when they do not fit into memory together
+     * @throws io.ibid.core.error.IbidException {@code query/evaluation} if they do not fit into memory together
      */
     List<ResultRow> rest();
 
-    /** The ids that a mutation wrote, in order; empty for anything else. */
+    /** Returns the ids that a mutation has written, in order. The list is empty for any other statement. */
     List<Value> mutatedIds();
 
-    /** At most ten; complete after the last row. */
+    /** Returns at most ten warnings. The list is complete after the last row. */
     List<Warning> warnings();
 
-    /** How many there were, including those that {@link #warnings} leaves out; complete after the last row. */
+    /** Returns the number of warnings, including those that {@link #warnings} omits. It is final after the last row. */
     long warningsTotal();
 
     @Override

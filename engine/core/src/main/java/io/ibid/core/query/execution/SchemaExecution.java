@@ -7,7 +7,7 @@ import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.QueryException;
 import java.util.List;
 
-/** Runs CREATE INDEX and DROP INDEX. They answer nothing. */
+/** Runs CREATE INDEX and DROP INDEX, which return no rows. */
 public final class SchemaExecution {
     private final String text;
     private final Scope scope;

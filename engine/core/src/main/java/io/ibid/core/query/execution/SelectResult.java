@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of a SELECT, made while they are asked for. */
+/** The result of a SELECT, whose rows are computed on demand. */
 final class SelectResult implements Result {
     /** Collected rows are accounted for in steps, so that a small result never touches the shared budget. */
     private static final int STEP_BYTES = 64 << 10;
 
-    /** The list's reference to a row, and the item that the SDK wraps it in. */
+    /** The size of the list's reference to a row, and of the item that the SDK wraps the row in. */
     private static final int ROW_OVERHEAD_BYTES = 48;
 
     private final Cursor cursor;
@@ -34,7 +34,7 @@ final class SelectResult implements Result {
         this.ending = ending;
     }
 
-    /** What is answered behind the last row. */
+    /** Supplies the row that follows the last result row, such as a profile. */
     interface Ending {
         @Nullable
         ResultRow after(long rows);

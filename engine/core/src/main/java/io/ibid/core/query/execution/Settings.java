@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system parameters, for ALTER SYSTEM and SHOW. Names come in lower case. Refusals (unknown name with the nearest
- * one, wrong type, out of bounds) are {@link io.ibid.core.error.IbidException}s with {@code query/evaluation} and the
- * bare text; the old value stays.
+ * The system parameters, for ALTER SYSTEM and SHOW. Names are passed in lower case. An unknown name, a wrong type or a
+ * value out of bounds throws an {@link io.ibid.core.error.IbidException} with {@code query/evaluation} and the bare
+ * message, and the old value stays. For an unknown name, the message suggests the nearest one.
  */
 public interface Settings {
 
-    /** Sets a parameter and tells what is now in force. */
+    /** Sets a parameter, and returns the value that is now in force. */
     Setting set(String name, Value value);
 
     /** Sets a parameter to its default. */
@@ -22,14 +22,13 @@ public interface Settings {
 
     Setting show(String name);
 
-    /** All parameters, sorted by name. */
+    /** Returns all parameters, sorted by name. */
     List<Setting> showAll();
 
     /**
      * A parameter and its value.
      *
-     * @param warning what the user should know about the last change, for instance that it takes effect at the next
-     *     start
+     * @param warning a remark on the last change, such as that it takes effect at the next start
      */
     record Setting(String name, Value value, @Nullable String warning) {}
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs ALTER SYSTEM and SHOW. Each answers one row, keyed by the names of the parameters. */
+/** Runs ALTER SYSTEM and SHOW. Each returns one row, keyed by the names of the parameters. */
 public final class SettingsExecution {
     private final String text;
     private final Scope scope;

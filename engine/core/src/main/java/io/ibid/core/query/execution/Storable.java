@@ -7,12 +7,14 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes computed values fit to be stored: NaN and the infinities become null, and too deep a nesting is refused. */
+/** Prepares computed values for storing: NaN and the infinities become null, and too deep a nesting is rejected. */
 final class Storable {
 
     private Storable() {}
 
-    /** The value as a document may hold it at that depth; the value itself when nothing has to change. */
+    /**
+     * Returns the value as a document may hold it at that depth, which is the same instance if nothing has to change.
+     */
     static Value of(Value value, int depth) {
         return switch (value) {
             case Value.Float number -> Double.isFinite(number.value()) ? number : Value.NULL;

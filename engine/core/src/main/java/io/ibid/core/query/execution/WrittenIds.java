@@ -13,9 +13,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids that a statement has written. Its documents go to disk when they become many, so this list is what decides
- * how many one DELETE can take. As values they need a hundred bytes each; so all but the last few are packed, each
- * without the beginning that it shares with the one before. Filled by the statement, then read by any thread.
+ * The ids that a statement has written. Its documents spill to disk when they become many, so this list limits how many
+ * documents one DELETE can remove. An id takes a hundred bytes as a value, so all but the last few are packed with
+ * prefix compression. The statement fills the list, and afterwards any thread may read it.
  */
 final class WrittenIds extends AbstractList<Value> {
     private final int perBlock = QueryThreshold.PACKED_WRITTEN_IDS.intValue();
@@ -26,7 +26,7 @@ final class WrittenIds extends AbstractList<Value> {
 
     private record Unpacked(int block, List<Value> ids) {}
 
-    /** Gives by how many bytes what is packed has grown. */
+    /** Appends an id, and returns the number of bytes by which the packed blocks have grown. */
     int append(Value id) {
         latest.add(id);
         if (!QueryThreshold.PACKED_WRITTEN_IDS.observe(latest.size() >= perBlock)) {

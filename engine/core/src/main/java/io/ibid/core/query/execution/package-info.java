@@ -1,9 +1,9 @@
 /**
- * Runs programs: reads, changes documents, declares indexes, sets parameters, advises.
+ * Runs programs, which read or change documents, declare indexes, set parameters or advise.
  *
- * <p>{@link io.ibid.core.query.execution.Result} is what all of them answer.
- * {@link io.ibid.core.query.execution.Schema} and {@link io.ibid.core.query.execution.Settings} are what statements
- * about indexes and parameters change; {@code database} and {@code settings} implement them.
+ * <p>All of them return a {@link io.ibid.core.query.execution.Result}. Statements about indexes and parameters change a
+ * {@link io.ibid.core.query.execution.Schema} or {@link io.ibid.core.query.execution.Settings}, which {@code database}
+ * and {@code settings} implement.
  *
  * <p>Called by {@link io.ibid.core.query.Statement}.
  */

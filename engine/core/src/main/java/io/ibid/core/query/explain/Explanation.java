@@ -16,16 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows plans as trees: the operators of a statement in the order in which rows pass them. */
+/** Converts a plan to the operators that EXPLAIN shows, in the order in which rows pass through them. */
 final class Explanation {
     private final RowEstimates estimates;
     private final @Nullable PlanStats measured;
     private final PlanText text;
     private List<Operator> operators = new ArrayList<>();
 
-    /**
-     * @param measured what its operators did; null when the plan was not run
-     */
+    /** @param measured the work of the operators; null if the plan was not run */
     private Explanation(
             @Nullable Source source, @Nullable Scope scope, Selection selection, @Nullable PlanStats measured) {
         this.estimates = new RowEstimates(source, scope);
@@ -34,9 +32,9 @@ final class Explanation {
     }
 
     /**
-     * The operators of a plan of that selection; one that answers ends with {@code finalProjection}.
+     * Returns the operators of a selection's plan. A plan that returns rows ends with {@code finalProjection}.
      *
-     * @param source with the scope for estimates; null: without
+     * @param source used with the scope for estimates; null to omit them
      */
     static List<Operator> of(
             Selection selection,
@@ -53,8 +51,8 @@ final class Explanation {
     }
 
     /**
-     * Where rows are answered as they are, making answers of them is all there is to do; else another operator has done
-     * it.
+     * Returns the statistics of {@code finalProjection}. It has the projection's work if whole documents are returned,
+     * and otherwise none, because the operator {@code projection} has it.
      */
     private @Nullable OperatorStats answers(Plan plan) {
         return plan instanceof Plan.Project(Plan input, Projector projector)
@@ -63,7 +61,7 @@ final class Explanation {
                 : measured == null ? null : new OperatorStats(passed(), passed(), 0, 0);
     }
 
-    /** How many rows the operators so far have handed on. */
+    /** Returns the number of rows that the last operator so far has passed on. */
     private long passed() {
         OperatorStats last = operators.isEmpty() ? null : operators.getLast().stats();
         return last == null ? 0 : last.out();
@@ -118,7 +116,7 @@ final class Explanation {
         }
     }
 
-    /** The inner side stands inside the operator, as what it does for each row. */
+    /** Adds a join. Its inner side is a child of the operator, because it runs for each outer row. */
     private void addJoin(Plan.Join join) {
         add(join.input());
         List<Operator> before = operators;
@@ -147,7 +145,7 @@ final class Explanation {
         }
     }
 
-    /** The number where there is one, else the text. */
+    /** Returns a LIMIT or OFFSET as a number if it is constant, and otherwise as its expression. */
     private Value bound(Compiled bound) {
         return bound.evaluator() instanceof Evaluator.Constant(Value value) ? value : text.text(bound);
     }
@@ -191,7 +189,7 @@ final class Explanation {
         }
     }
 
-    /** A scan of an index or of ids, or several of them. */
+    /** Returns the operator of an index scan, an id scan, or a combination of them. */
     private Operator scanned(Plan scan) {
         OperatorStats stats = stats(scan);
         double rows = estimates.of(scan);

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows an index scan: for each span the range of each of its keys, with the values of this execution. */
+/** Describes an index scan: for each span, the range of each key, with the values of this execution. */
 final class IndexScanText {
 
     private IndexScanText() {}
@@ -43,7 +43,7 @@ final class IndexScanText {
                 .build();
     }
 
-    /** A scan of a part of the collection, or backwards, says so in its descriptor. */
+    /** Adds the spans and the direction to the descriptor of a collection scan that is partial or runs backwards. */
     static Value.Struct ofIds(Plan.Scan scan, Value.Struct attributes) {
         if (scan.isWhole() && !scan.reverse()) {
             return attributes;
@@ -77,7 +77,7 @@ final class IndexScanText {
         }
     }
 
-    /** What is compared with fields of other terms is shown as it is written. */
+    /** Adds the spans that depend on other terms, whose bounds are shown as expressions. */
     private static void addSought(List<Value> spans, IndexShape index, List<Restriction> conditions, PlanText text) {
         for (int i = 0; i < index.keys().size(); i++) {
             Path path = index.keys().get(i).path();
@@ -123,7 +123,7 @@ final class IndexScanText {
                 .build();
     }
 
-    /** A bound that only keeps to values of one kind is not shown. */
+    /** Describes a bound, or returns null for one that only restricts the range to values of one type. */
     private static Value.@Nullable Struct bound(Span.@Nullable Bound bound) {
         return bound == null || Ranges.isEndOfKind(bound)
                 ? null

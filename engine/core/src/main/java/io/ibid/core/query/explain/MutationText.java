@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows what a statement that changes something does, as the last operator of its plan. */
+/** Describes the change that a statement makes, as the last operator of its plan. */
 final class MutationText {
 
     private MutationText() {}

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node of a plan as EXPLAIN and PROFILE show it.
  *
- * @param attributes what it does; {@code #operator} not included
- * @param rows how many rows it gives, roughly; NaN when nobody knows
- * @param children the scans of a union or an intersection, the inner side of a join
- * @param stats what was measured, null when nothing was
+ * @param attributes the operator's details, without {@code #operator}
+ * @param rows the estimated number of rows that it returns; NaN if unknown
+ * @param children the scans of a union or an intersection, or the inner side of a join
+ * @param stats its measured work; null if nothing was measured
  */
 public record Operator(
         String name,
@@ -23,7 +23,7 @@ public record Operator(
 
     private static final String SEQUENCE = "sequence";
 
-    /** The tree of operators that follow each other, the source first. */
+    /** Returns the tree for a pipeline of operators, the source first. */
     public static Value.Struct sequence(List<Operator> operators) {
         return Value.Struct.builder()
                 .put("#operator", Value.of(SEQUENCE))
@@ -31,7 +31,7 @@ public record Operator(
                 .build();
     }
 
-    /** The same as a part of a tree. */
+    /** Returns a pipeline of operators as one node of a tree. */
     static Operator sequenceOf(List<Operator> operators) {
         return new Operator(SEQUENCE, Value.Struct.EMPTY, 0, List.copyOf(operators), null);
     }

@@ -11,14 +11,14 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the expressions of a plan as text: every field behind its alias, everything in parentheses. */
+/** Prints the expressions of a plan, fully parenthesized and with every field qualified by its alias. */
 final class PlanText {
     private final List<String> aliases;
     private final Selection.@Nullable Groups groups;
 
     /**
-     * @param aliases by number of the FROM term
-     * @param groups what expressions above a group refer to
+     * @param aliases the aliases of the FROM terms, by number
+     * @param groups the keys and aggregates that expressions above a grouping refer to
      */
     PlanText(List<String> aliases, Selection.@Nullable Groups groups) {
         this.aliases = List.copyOf(aliases);
@@ -33,7 +33,7 @@ final class PlanText {
         return Value.of(Printer.print(written(expression), aliases));
     }
 
-    /** All fields of a term; its name is given only where there are several. */
+    /** Prints the wildcard of a term, which is qualified only if there are several terms. */
     Value wildcard(int term) {
         StringBuilder text = new StringBuilder();
         if (aliases.size() > 1) {
@@ -51,7 +51,7 @@ final class PlanText {
         return Value.of(Printer.print(written(aggregation), aliases));
     }
 
-    /** A bound of an index range. */
+    /** Prints a bound of an index range. */
     static Value text(Value value) {
         return Value.of(
                 holdsBinary(value) ? "a binary value" : Printer.print(new Expression.Literal(0, value), List.of()));
@@ -72,7 +72,7 @@ final class PlanText {
         };
     }
 
-    /** Group keys and aggregates as the statement has them. */
+    /** Replaces references to group keys and aggregates by their expressions. */
     private Expression written(Expression expression) {
         Selection.Groups known = groups;
         if (known == null) {

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
-/** The profile of one execution, made when it is done. */
+/** The profile of one execution, which is built when the execution is done. */
 public final class Profile {
     private final Limits limits;
     private final String text;
@@ -24,11 +24,11 @@ public final class Profile {
     }
 
     /**
-     * The row that tells of it.
+     * Returns the profile as a result row.
      *
-     * @param queryType what the statement does: {@code select}, {@code insert} and so on
-     * @param rows how many rows were answered
-     * @param planNs how long choosing the plan took
+     * @param queryType the kind of statement, such as {@code select} or {@code insert}
+     * @param rows the number of result rows
+     * @param planNs the time that choosing the plan took
      */
     public ResultRow row(String queryType, List<Operator> operators, long rows, long planNs) {
         Limits.Origin origin = limits.origin();
@@ -59,7 +59,7 @@ public final class Profile {
                 Value.Struct.builder().put("~request_profile", profile).build());
     }
 
-    /** A name-based UUID of version 8 (RFC 9562). Version 3 needs MD5, which browsers lack. */
+    /** Returns a name-based UUID of version 8 (RFC 9562). Version 3 needs MD5, which browsers lack. */
     private static UUID idOf(byte[] name) {
         ByteBuffer hash = ByteBuffer.wrap(Sha256.digest().digest(name));
         return new UUID(hash.getLong() & ~0xf000L | 0x8000L, hash.getLong() >>> 2 | Long.MIN_VALUE);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows whole programs. */
+/** Describes whole programs for EXPLAIN and PROFILE. */
 public final class ProgramText {
     private final @Nullable Source source;
     private final @Nullable Scope scope;
@@ -19,9 +19,9 @@ public final class ProgramText {
     private final @Nullable PlanStats measured;
 
     /**
-     * @param source with the scope for estimates; null: without, of a plan that was run
-     * @param executed the plan that was run; null: the one that would be
-     * @param measured what its operators did
+     * @param source used with the scope for estimates; null to omit them, which needs an executed plan
+     * @param executed the plan that was run; null to show the plan that would be chosen
+     * @param measured the work of the operators
      */
     public ProgramText(
             @Nullable Source source, @Nullable Scope scope, @Nullable Plan executed, @Nullable PlanStats measured) {

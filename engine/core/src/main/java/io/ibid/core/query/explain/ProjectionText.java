@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows a projection. */
+/** Describes a projection. */
 final class ProjectionText {
 
     private ProjectionText() {}

@@ -1,7 +1,7 @@
 /**
- * Shows plans to people: EXPLAIN and PROFILE.
+ * Describes plans for EXPLAIN and PROFILE.
  *
- * <p>Called by {@code execution}; reads programs, plans and what the profiler measured, and changes nothing.
+ * <p>Called by {@code execution}. It reads programs, plans and the profiler's measurements, and changes nothing.
  */
 @NullMarked
 package io.ibid.core.query.explain;

@@ -25,7 +25,7 @@ final class CallCompiler {
         this.compiler = compiler;
     }
 
-    /** A call of a function that the binder knows to exist and to take that many arguments. */
+    /** Compiles a call. The binder has checked that the function exists and takes that many arguments. */
     Evaluator call(Expression.Call call) {
         if (call.name().equalsIgnoreCase("siblings")) {
             return siblings((Expression.Field) call.arguments().getFirst());
@@ -50,7 +50,7 @@ final class CallCompiler {
         return new FunctionCall(function, arguments, compiler, call.at());
     }
 
-    /** {@code a || b}, which is concat under another name. */
+    /** Compiles {@code a || b}, which is {@code concat} under another name. */
     Evaluator concatenation(Expression.Operation operation, Evaluator a, Evaluator b) {
         return new FunctionCall(Functions.CONCATENATION, new Evaluator[] {a, b}, compiler, operation.at());
     }
@@ -82,7 +82,7 @@ final class CallCompiler {
         };
     }
 
-    /** A function that reads the stored form of the document that is its argument. */
+    /** Compiles a function that reads the stored form of the document that is its argument. */
     private Evaluator ofDocument(Expression.Call call, java.util.function.Function<Row, Value> read) {
         compiler.markUnknown();
         int term = ((Expression.WholeDocument) call.arguments().getFirst()).term();
@@ -141,7 +141,7 @@ final class CallCompiler {
         return scope -> patterns.match(operand.evaluate(scope), scope, LikePattern::matches);
     }
 
-    /** The one code point of an ESCAPE, or -1. */
+    /** Returns the code point of an ESCAPE, or -1 unless the string has exactly one. */
     private static int escapeOf(String escape) {
         return !escape.isEmpty() && escape.codePointCount(0, escape.length()) == 1 ? escape.codePointAt(0) : -1;
     }
@@ -159,7 +159,7 @@ final class CallCompiler {
         P make(String pattern, int escape);
     }
 
-    /** Makes a pattern out of its text and its flags or escape character; null when they are invalid. */
+    /** Compiles a pattern from its string and its flags or escape character. Returns null if they are invalid. */
     private interface Maker<P> {
         @Nullable
         P make(String pattern, String option);
@@ -170,9 +170,9 @@ final class CallCompiler {
     }
 
     /**
-     * The patterns of one place in a statement. A pattern that does not depend on the row is compiled once, and it is
-     * an error when it is invalid; one that comes out of a document is compiled when it differs from the last one, and
-     * an invalid one is a wrong type.
+     * The patterns of one operator or call in a statement. A pattern that does not depend on the row is compiled once,
+     * and is an error if it is invalid. A pattern from a document is compiled whenever it differs from the previous
+     * one, and an invalid one counts as a value of the wrong type.
      */
     private static final class Patterns<P> {
         private final Compiler compiler;
@@ -182,7 +182,7 @@ final class CallCompiler {
         private final boolean fixed;
         private final String name;
         private final Maker<P> maker;
-        /** Says why the maker makes none. */
+        /** Returns the reason why a pattern is invalid. */
         private final BinaryOperator<String> fault;
 
         private final int cache;

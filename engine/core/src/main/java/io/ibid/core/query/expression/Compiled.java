@@ -3,7 +3,7 @@ package io.ibid.core.query.expression;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Value;
 
-/** A bound expression and what it was compiled to; a plan keeps both, one to be shown and one to be run. */
+/** A bound expression with its compiled form. A plan shows the expression, and runs the evaluator. */
 public record Compiled(Expression expression, Evaluator evaluator) {
 
     public Value evaluate(Scope scope) {
@@ -14,7 +14,7 @@ public record Compiled(Expression expression, Evaluator evaluator) {
         return evaluator.holds(scope);
     }
 
-    /** Where it stands in the statement. */
+    /** Returns the expression's offset in the statement. */
     public int at() {
         return expression.at();
     }

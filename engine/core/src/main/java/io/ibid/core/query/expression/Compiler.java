@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns bound expressions into closures. An expression over constants alone is computed here, once; what it warns about
- * becomes a warning of the statement. All expressions of a statement go through one compiler, which numbers its
- * parameters and caches.
+ * Turns bound expressions into closures. An expression of constants is folded here, and its warnings become warnings of
+ * the statement. All expressions of a statement pass through one compiler, which numbers the statement's parameters and
+ * caches.
  */
 public final class Compiler {
     private final String text;
@@ -32,7 +32,7 @@ public final class Compiler {
     private final OperatorCompiler operators;
     private final CallCompiler calls;
     private final LoopCompiler loops;
-    /** Grows with every leaf whose value is not known yet; a node during which it did not grow is constant. */
+    /** Counts the leaves whose value is not known at compile time. A node is constant if compiling it adds none. */
     private int unknowns;
 
     private boolean quiet;
@@ -52,12 +52,12 @@ public final class Compiler {
         return new Scope(new Scope.Layout(0, 0, 0), new Value[0], Limits.of(0, 0));
     }
 
-    /** Ends the work: what the constant expressions warned about goes to the statement's warnings. */
+    /** Finishes compiling, and adds the warnings of the folded constants to those of the statement. */
     public void finish() {
         warnings.addAll(constants.warnings());
     }
 
-    /** The parameters by name, in the order of their slots, each with its first place in the text. */
+    /** Returns the parameters by name, in the order of their slots, each with the offset of its first use. */
     public LinkedHashMap<String, Integer> parameters() {
         return parameterPlaces;
     }
@@ -74,12 +74,12 @@ public final class Compiler {
         variables = Math.max(variables, count);
     }
 
-    /** Declares that the node at hand is not constant, whatever its children are. */
+    /** Declares that the current node is not constant, whatever its children are. */
     void markUnknown() {
         unknowns++;
     }
 
-    /** Whether nothing below the expression depends on a row; parameters may differ from execution to execution. */
+    /** Returns whether the expression reads no row. It may read parameters, which differ between executions. */
     public static boolean isRowIndependent(Expression expression) {
         return !Trees.any(
                 expression,
@@ -91,12 +91,12 @@ public final class Compiler {
                         || node instanceof Expression.AggregateValue);
     }
 
-    /** Whether the value changes with time though the documents do not. */
+    /** Returns whether the expression's value can change with time although the documents do not. */
     public static boolean readsTheClock(Expression expression) {
         return Trees.any(expression, node -> node instanceof Expression.Call call && isVolatile(call));
     }
 
-    /** Whether the function may answer something else in each execution. */
+    /** Returns whether the function may return a different value in each execution. */
     public static boolean isVolatile(Expression.Call call) {
         Function function = Functions.find(call.name());
         return function != null && !function.deterministic();
@@ -106,7 +106,7 @@ public final class Compiler {
         return QueryException.at(code, message, text, at.at());
     }
 
-    /** Gives a place to an error that has none. */
+    /** Adds a position in the statement to an error that has none. */
     QueryException placed(IbidException error, int at) {
         return error instanceof QueryException query && query.place() != null
                 ? query
@@ -131,12 +131,12 @@ public final class Compiler {
         try {
             return new Evaluator.Constant(evaluator.evaluate(quiet ? newConstants() : constants));
         } catch (IbidException failure) {
-            // It is an error of the statement only if it is ever evaluated.
+            // The failure is an error of the statement only if the expression is ever evaluated.
             return evaluator;
         }
     }
 
-    /** Compiles what is compiled a second time, so that it does not warn a second time. */
+    /** Compiles an expression that has been compiled before, without repeating its warnings. */
     public Evaluator compileQuietly(Expression expression) {
         quiet = true;
         Evaluator evaluator = compile(expression);

@@ -8,7 +8,10 @@ public interface Evaluator {
 
     Value evaluate(Scope scope);
 
-    /** Whether the value is exactly TRUE, for conditions; cheaper than the value where logic can stop early. */
+    /**
+     * Returns whether the value is exactly TRUE. For a condition this is cheaper than evaluating, because logic can
+     * stop early.
+     */
     default boolean holds(Scope scope) {
         return Truth.isTrue(evaluate(scope));
     }

@@ -1,6 +1,6 @@
 package io.ibid.core.query.expression;
 
-/** A memory bound and nothing else. */
+/** Limits with a memory bound and no deadline. */
 final class FixedLimits implements Limits {
     private final long nowMs;
     private final long memoryBytesMax;

@@ -4,39 +4,40 @@ import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.value.Value;
 import java.util.function.Supplier;
 
-/**
- * What bounds one execution, and its moment. Confined to the execution it is given to.
- */
+/** The limits of one execution, and its clock. Confined to that execution. */
 public interface Limits extends WorkLimits {
 
     /**
-     * Takes memory for a result that is collected for a caller who wants all rows at once.
+     * Reserves memory for a result that is collected for a caller that wants all rows at once.
      *
-     * @throws io.ibid.core.error.IbidException naming the limit, when the result does not fit
+     * @throws io.ibid.core.error.IbidException naming the limit, if the result does not fit
      */
     default void reserveResult(long bytes) {}
 
-    /** The collected rows are the caller's now, or dropped: gives back all that {@link #reserveResult} took. */
+    /**
+     * Releases all that {@link #reserveResult} has reserved, once the collected rows are returned to the caller or
+     * dropped.
+     */
     default void releaseResult() {}
 
-    /** What {@code clock()} answers: milliseconds since 1970, the same during one execution. */
+    /** Returns the value of {@code clock()}: milliseconds since 1970, constant during one execution. */
     long nowMs();
 
-    /** Nanoseconds from some moment on, for profiles; as long as nobody measures, {@link #nowMs}. */
+    /** Returns nanoseconds since an arbitrary origin, for profiles. By default they follow from {@link #nowMs}. */
     default long nanoTime() {
         return nowMs() * 1_000_000;
     }
 
     /**
-     * Told how the statement is run, for those who look at running requests.
+     * Receives the chosen plan, for the system collections that show requests.
      *
-     * @param plan makes the tree that EXPLAIN shows, without estimates; may be called later, by any thread
-     * @param planNs how long choosing it took
-     * @param argumentBytes the size of the arguments that the plan may hold on to
+     * @param plan builds the tree that EXPLAIN shows, without estimates; may be called later, by any thread
+     * @param planNs the time that choosing the plan took
+     * @param argumentBytes the size of the arguments that the plan may keep reachable
      */
     default void planned(Supplier<Value.Struct> plan, long planNs, long argumentBytes) {}
 
-    /** Where the statement comes from, for profiles. */
+    /** Returns where the statement comes from, for profiles. */
     default Origin origin() {
         return Origin.UNKNOWN;
     }
@@ -45,14 +46,14 @@ public interface Limits extends WorkLimits {
      * Where a statement comes from.
      *
      * @param requestType {@code SDK} or {@code http_api}
-     * @param requestId its {@code _id} in {@code system:active_requests}; empty when nobody keeps account of it
-     * @param parseNs how long it took to parse it; 0 when it was known already
+     * @param requestId its {@code _id} in {@code system:active_requests}; empty if the request is not tracked
+     * @param parseNs the time that parsing took; 0 if the statement was cached
      */
     record Origin(String databaseId, String requestType, String requestId, long parseNs) {
         public static final Origin UNKNOWN = new Origin("", "SDK", "", 0);
     }
 
-    /** No deadline, the given memory; nowMs is passed in because core reads no clock by itself. */
+    /** Returns limits with the given memory and no deadline. The time is passed in because the core reads no clock. */
     static Limits of(long nowMs, long memoryBytesMax) {
         return new FixedLimits(nowMs, memoryBytesMax);
     }

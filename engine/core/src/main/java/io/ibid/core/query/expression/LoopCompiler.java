@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles what evaluates its parts a varying number of times: CASE, quantifiers, comprehensions, and the literals they
- * resemble.
+ * Compiles the expressions that evaluate their parts a varying number of times (CASE, quantifiers and comprehensions),
+ * and array and object literals.
  */
 final class LoopCompiler {
     private final Compiler compiler;
@@ -83,7 +83,7 @@ final class LoopCompiler {
     }
 
     /**
-     * Structs are built in the order of their names, so pairs whose names are written down are sorted once. Of equal
+     * Sorts the pairs once if all names are literals, because structs are built in the order of their names. Of equal
      * names the last wins.
      */
     private static List<Expression.Pair> sorted(List<Expression.Pair> pairs) {
@@ -97,7 +97,7 @@ final class LoopCompiler {
                 .toList();
     }
 
-    /** A pair whose key is no text or whose value is MISSING is left out. */
+    /** Adds a pair, unless its key is not a string or its value is MISSING. */
     private static void putPair(Value.Struct.Builder builder, Value key, Value value) {
         if (key instanceof Value.Text(String name) && !Truth.isMissing(value)) {
             builder.put(name, value);
@@ -111,7 +111,7 @@ final class LoopCompiler {
         boolean every = quantified.quantifier() != Expression.Quantifier.ANY;
         boolean emptyResult = quantified.quantifier() == Expression.Quantifier.EVERY;
         return scope -> {
-            // Begins with the answer for an empty source; the first element that decides ends the loop.
+            // Starts with the result for an empty source. The first element that decides the result ends the loop.
             boolean[] result = {emptyResult};
             Value failure = loop.run(scope, () -> {
                 result[0] = condition.holds(scope);
@@ -171,7 +171,7 @@ final class LoopCompiler {
     }
 
     private CompiledLoop enter(Expression.Loop loop) {
-        // A loop over constants is not computed in advance: its variables have no place outside an execution.
+        // A loop over constants is not folded, because its variables have no slots outside an execution.
         compiler.markUnknown();
         Evaluator source = compiler.compile(loop.source());
         int variable = Expression.Loop.variableSlot(depth);
@@ -181,7 +181,7 @@ final class LoopCompiler {
         return new CompiledLoop(source, loop.within(), variable, index);
     }
 
-    /** What happens for each element; false ends the loop. */
+    /** The body of a loop, which returns false to end the loop. */
     private interface Step {
         boolean next();
     }
@@ -189,7 +189,8 @@ final class LoopCompiler {
     private record CompiledLoop(Evaluator source, boolean within, int variable, int index) {
 
         /**
-         * Runs over the source. What it answers, if anything, is the result instead: the source is nothing to run over.
+         * Iterates over the source, and returns null. If the source is not a container, returns the MISSING or NULL
+         * that is then the expression's result.
          */
         @Nullable
         Value run(Scope scope, Step step) {

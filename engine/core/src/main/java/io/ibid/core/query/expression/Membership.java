@@ -7,7 +7,10 @@ import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;
 import java.util.List;
 
-/** A list to look values up in: sorted when it is long, so that IN over thousands of elements stays cheap per row. */
+/**
+ * The list of an IN, prepared for lookups. A long list is sorted, so that thousands of elements stay cheap for each
+ * row.
+ */
 final class Membership {
 
     private final Value[] elements;
@@ -33,7 +36,7 @@ final class Membership {
         return new Membership(elements, size < list.size());
     }
 
-    /** {@code x IN list} without preparation, for a list that is asked once. */
+    /** Evaluates {@code x IN list} without preparation, for a list that is searched only once. */
     static Value search(Value x, List<Value> list) {
         boolean open = false;
         for (Value element : list) {
@@ -45,7 +48,7 @@ final class Membership {
         return open ? Value.NULL : Value.FALSE;
     }
 
-    /** {@code x IN list}. */
+    /** Evaluates {@code x IN list}. */
     Value contains(Value x) {
         if (Truth.isAbsent(x)) {
             return x;

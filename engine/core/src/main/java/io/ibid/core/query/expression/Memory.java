@@ -5,11 +5,14 @@ import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.ParseBudget;
 
 /**
- * Accounts for what the operators of one execution keep in memory: sorts, groups and DISTINCT share one budget. The
- * figures are estimates of heap bytes; they are meant to stop a statement before it stops the process, not to be exact.
+ * Accounts for the memory that the operators of one execution hold: sorts, groups and DISTINCT share one budget. The
+ * figures are estimates of heap bytes. They need not be exact, only good enough to stop a statement before it exhausts
+ * the heap.
  */
 public final class Memory {
-    /** Takes from the limits in steps, because they may be shared and so cost more to ask than a counter. */
+    /**
+     * Memory is reserved from the limits in steps, because they may be shared and so cost more than a local counter.
+     */
     private static final long STEP_BYTES = 64 * 1024;
 
     private static final int UNCOUNTED_PARSED_BYTES = 1024;
@@ -22,7 +25,7 @@ public final class Memory {
         this.limits = limits;
     }
 
-    /** Accounts for more bytes; the operator and the remedy are for the message. */
+    /** Accounts for more bytes. The operator and the remedy are for the error message. */
     public void grow(long bytes, String operator, String remedy) {
         usedBytes += bytes;
         if (usedBytes > reservedBytes) {
@@ -46,7 +49,7 @@ public final class Memory {
         }
     }
 
-    /** A budget that fails as {@link #grow} does. */
+    /** Returns a budget that fails as {@link #grow} does. */
     ParseBudget newParseBudget() {
         return new ParseBudget("a string", Long.MAX_VALUE, UNCOUNTED_PARSED_BYTES, new ParseBudget.Pool() {
             @Override

@@ -51,7 +51,7 @@ public final class OperatorCompiler {
         };
     }
 
-    /** A field on the left of a comparison, which as a condition need not be decoded. */
+    /** A comparison with a field on the left. As a condition, it does not decode the field. */
     private record FieldComparison(int term, Path path, Expression.Operator operator, Evaluator right, Evaluator value)
             implements Evaluator {
         @Override
@@ -169,7 +169,7 @@ public final class OperatorCompiler {
         return new Conjunction(compiler.compileAll(operands).toArray(new Evaluator[0]));
     }
 
-    /** TRUE when all conditions are. */
+    /** Returns the AND of the conditions. */
     public static Evaluator conjunction(Evaluator[] conditions) {
         return new Conjunction(conditions);
     }
@@ -189,7 +189,9 @@ public final class OperatorCompiler {
         };
     }
 
-    /** AND. A condition needs all operands to be TRUE; a value needs all of them until one is FALSE. */
+    /**
+     * AND. As a condition it stops at the first operand that is not TRUE, and as a value at the first that is FALSE.
+     */
     private record Conjunction(Evaluator[] operands) implements Evaluator {
         @Override
         public Value evaluate(Scope scope) {
@@ -239,9 +241,9 @@ public final class OperatorCompiler {
         }
     }
 
-    /** The array of an IN that does not depend on the row, prepared for looking up. */
+    /** The array of an IN that does not depend on the row, prepared for lookups. */
     private record CachedMembership(Value.Array array, Membership membership) {
-        /** No slot: the array differs from row to row. */
+        /** The slot number for an array that differs from row to row, and so is not cached. */
         static final int NONE = -1;
 
         @SuppressWarnings("ReferenceEquality") // the very same array, not an equal one

@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an execution stands: the rows at hand and everything expressions read. The cursors of a plan move it along;
- * expressions only read it, except that loops set their variables. Confined to one execution.
+ * The state of an execution: the current rows, and everything else that expressions read. The cursors of a plan advance
+ * it. Expressions only read it, except that loops set their variables. Confined to one execution.
  */
 public final class Scope implements Invocation {
 
     private static final Value[] NONE = new Value[0];
 
-    /** By number of the FROM term; null for the unmatched side of an outer join. */
+    /** The current row of each FROM term; null for the unmatched side of an outer join. */
     public final @Nullable Row[] rows;
 
     final Value[] parameters;
@@ -33,21 +33,21 @@ public final class Scope implements Invocation {
     private int buildingDepth;
     private long buildingBytes;
 
-    /** Where the call of the running function stands in the statement. */
+    /** The offset in the statement of the function call that is running. */
     int callAt;
 
     /**
-     * By {@link #callAt}. One expression can hold the results of thousands of calls, so each call pays for its last
-     * one.
+     * The parse budgets, by {@link #callAt}. One expression can hold the results of thousands of calls, so each call
+     * site is charged for its last result.
      */
     private @Nullable Map<Integer, ParseBudget> parsed;
 
-    /** The current group, where there is one. */
+    /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
 
     public Value[] aggregates = NONE;
 
-    /** The current row as it will be answered, once a cursor has made it. */
+    /** The current result row, once a projection has computed it. */
     @Nullable
     public ResultRow output;
 
@@ -67,7 +67,7 @@ public final class Scope implements Invocation {
         this.limits = limits;
     }
 
-    /** Made when first asked for: most executions neither keep rows nor warn. */
+    /** Returns the memory account. It is created on demand, because most executions keep no rows. */
     public Memory memory() {
         if (memory == null) {
             memory = new Memory(limits);
@@ -82,7 +82,7 @@ public final class Scope implements Invocation {
         return warnings;
     }
 
-    /** Gives all memory back. */
+    /** Releases all memory. */
     public void releaseMemory() {
         if (memory != null) {
             memory.releaseAll();
@@ -91,8 +91,8 @@ public final class Scope implements Invocation {
     }
 
     /**
-     * Accounts for the values that a comprehension builds. What an inner one has built counts until the outermost is
-     * done: a few loops in each other would otherwise fill any memory, or double a value with each level.
+     * Begins accounting for the values that a comprehension builds. The values of an inner comprehension count until
+     * the outermost one is done. Otherwise a few nested loops could fill any memory, or double a value at each level.
      */
     void beginBuilding() {
         buildingDepth++;
@@ -104,9 +104,9 @@ public final class Scope implements Invocation {
     }
 
     /**
-     * The value, if it would fit into the statement's memory with each part standing there by itself. A literal may
-     * hold one value twice, and the next literal that one: it takes no space, but whoever writes or compares it has to
-     * go through all of it.
+     * Returns the value, after checking that it would fit into the statement's memory if none of its parts were shared.
+     * A literal may hold one value twice, and the next literal that one twice. Such a value takes little space, but
+     * writing or comparing it visits all of it.
      */
     Value fitting(Value literal) {
         long bytes = Sizes.of(literal);
@@ -125,7 +125,7 @@ public final class Scope implements Invocation {
         }
     }
 
-    /** How many of each a statement's expressions refer to. */
+    /** The numbers of FROM terms, variables and caches that a statement's expressions refer to. */
     public record Layout(int terms, int variables, int caches) {}
 
     @Override

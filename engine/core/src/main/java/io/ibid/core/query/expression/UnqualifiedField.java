@@ -9,7 +9,9 @@ import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
-/** A field without alias in a join. Documents have no schema, so which row it is of can only be seen in the rows. */
+/**
+ * A field without an alias in a join. Documents have no schema, so only the current rows show which term has the field.
+ */
 final class UnqualifiedField implements Evaluator {
     private final Path head;
     private final Path path;

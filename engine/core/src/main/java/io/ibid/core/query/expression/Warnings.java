@@ -30,7 +30,7 @@ public final class Warnings {
         }
     }
 
-    /** Counts something that happens per row; it becomes one warning with its count. */
+    /** Counts an event that can happen for each row. All occurrences become one warning with their count. */
     public void count(String text) {
         Long before = countsByText.get(text);
         countsByText.put(text, before == null ? 1 : before + 1);

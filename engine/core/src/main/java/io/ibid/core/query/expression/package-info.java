@@ -1,12 +1,12 @@
 /**
- * Expressions as closures.
+ * Compiles expressions to closures.
  *
- * <p>A condition is asked for every document of a collection. A tree that is interpreted pays for finding out at each
- * node what it is; a closure knows its operands. {@link io.ibid.core.query.expression.Compiler} makes an
- * {@link io.ibid.core.query.expression.Evaluator} of a bound expression; what one execution needs (the rows at hand,
- * arguments, memory, the clock) is in a {@link io.ibid.core.query.expression.Scope}.
+ * <p>A condition is evaluated for every document of a collection. An interpreted tree would dispatch on the type of
+ * each node every time, while a closure already knows its operands. {@link io.ibid.core.query.expression.Compiler}
+ * turns a bound expression into an {@link io.ibid.core.query.expression.Evaluator}. The state of one execution (the
+ * current rows, arguments, memory and the clock) is in a {@link io.ibid.core.query.expression.Scope}.
  *
- * <p>Called by all that plans or runs; calls {@code data}, {@code function} and {@code syntax}.
+ * <p>Called by all packages that plan or run statements. Calls {@code data}, {@code function} and {@code syntax}.
  */
 @NullMarked
 package io.ibid.core.query.expression;

@@ -3,9 +3,9 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Value;
 
 /**
- * Numbers. Integers stay integers and become floats only when they overflow; with a float operand everything is a
- * float. Division by zero is NULL. Operands are neither NULL nor MISSING; for one that is no number the result is
- * MISSING.
+ * Arithmetic on values. Integers stay integers, and become floats only when they overflow. With a float operand the
+ * result is a float. Division by zero is NULL. Operands are neither NULL nor MISSING, and one that is not a number
+ * gives MISSING.
  */
 public final class Arithmetic {
 
@@ -38,7 +38,7 @@ public final class Arithmetic {
         return areNumbers(a, b) ? Value.of(toDouble(a) * toDouble(b)) : Value.MISSING;
     }
 
-    /** Between integers the quotient is cut towards zero. */
+    /** Divides. The quotient of two integers is truncated towards zero. */
     public static Value divide(Value a, Value b) {
         if (!areNumbers(a, b)) {
             return Value.MISSING;
@@ -54,7 +54,7 @@ public final class Arithmetic {
         return Value.of(toDouble(a) / toDouble(b));
     }
 
-    /** Has the sign of the dividend. */
+    /** Returns the remainder, which has the sign of the dividend. */
     public static Value remainder(Value a, Value b) {
         if (!areNumbers(a, b)) {
             return Value.MISSING;
@@ -82,7 +82,7 @@ public final class Arithmetic {
                 : Value.MISSING;
     }
 
-    /** Keeps the sign. */
+    /** Shifts right, and keeps the sign. */
     public static Value shiftRight(Value a, Value b) {
         return a instanceof Value.Int x && isShiftCount(b)
                 ? Value.of(x.value() >> ((Value.Int) b).value())
@@ -93,7 +93,7 @@ public final class Arithmetic {
         return value instanceof Value.Int || value instanceof Value.Float;
     }
 
-    /** The number as a float. */
+    /** Converts a number to a float. */
     public static Value toFloat(Value number) {
         return Value.of(toDouble(number));
     }
@@ -102,7 +102,7 @@ public final class Arithmetic {
         return number instanceof Value.Int integer ? integer.value() : ((Value.Float) number).value();
     }
 
-    /** The float as an integer when it is a whole number that fits one, any other value as it is. */
+    /** Converts a float to an integer if it is a whole number that fits one. Returns any other value as it is. */
     public static Value wholeAsInteger(Value value) {
         return value instanceof Value.Float number
                         && number.value() == Math.rint(number.value())

@@ -8,7 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** CAST. What cannot be cast is MISSING; NULL stays NULL. */
+/** CAST. A value that cannot be cast gives MISSING, and NULL stays NULL. */
 public final class Casts {
 
     private Casts() {}
@@ -36,7 +36,7 @@ public final class Casts {
         }
     }
 
-    /** A fraction is cut off. */
+    /** Casts to an integer, and truncates a fraction. */
     public static Value toInteger(Value value) {
         return switch (value) {
             case Value.Int number -> number;
@@ -48,7 +48,7 @@ public final class Casts {
     }
 
     private static Value truncated(double number) {
-        // The greatest long is no double: the first double beyond it is 2^63.
+        // The greatest long is not a double; the first double beyond it is 2^63.
         return number >= -0x1p63 && number < 0x1p63 ? Value.of((long) number) : Value.MISSING;
     }
 
@@ -76,7 +76,7 @@ public final class Casts {
         };
     }
 
-    /** A string becomes its UTF-8 bytes. */
+    /** Casts to binary. A string becomes its UTF-8 bytes. */
     public static Value toBinary(Value value) {
         return switch (value) {
             case Value.Binary binary -> binary;
@@ -86,7 +86,7 @@ public final class Casts {
         };
     }
 
-    /** The number that a string spells in JSON's way, blanks around it allowed; MISSING for any other text. */
+    /** Parses a string as a JSON number, with optional blanks around it. Returns MISSING for any other string. */
     private static Value number(Value.Text text) {
         String trimmed = text.value().strip();
         if (trimmed.isEmpty() || !(trimmed.charAt(0) == '-' || Character.isDigit(trimmed.charAt(0)))) {

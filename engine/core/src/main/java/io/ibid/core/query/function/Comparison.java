@@ -6,23 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The comparison operators. Two values compare when they are of one kind, where integers and floats are one; values of
- * two kinds are neither equal nor different, the answer is MISSING. Inside arrays and objects everything compares, by
- * the total order.
+ * The comparison operators. Two values are comparable if they have the same type, where integers and floats count as
+ * one. Values of different types are neither equal nor unequal, so the result is MISSING. Inside arrays and objects all
+ * values compare, by the total order.
  */
 public final class Comparison {
 
-    /** Two values without an order: they are of two kinds, or one of them is absent. */
+    /** The result for two values that are not comparable: their types differ, or one is NULL or MISSING. */
     public static final int NONE = Integer.MIN_VALUE;
 
     private Comparison() {}
 
-    /** Negative, zero or positive; {@link #NONE} when there is no answer. */
+    /** Returns a negative number, zero or a positive number, or {@link #NONE} if the values are not comparable. */
     public static int order(Value a, Value b) {
         return comparable(a, b) ? ValueOrder.compare(a, b) : NONE;
     }
 
-    /** TRUE or FALSE, or NULL or MISSING when there is no answer. */
+    /** Returns TRUE or FALSE, or NULL or MISSING if the values are not comparable. */
     public static Value equal(Value a, Value b) {
         if (a instanceof Value.Text x && b instanceof Value.Text y) {
             return Value.of(x.value().equals(y.value()));
@@ -41,12 +41,15 @@ public final class Comparison {
         return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) <= 0) : unanswered(a, b);
     }
 
-    /** Whether two values are the same value, as IN, GROUP BY and DISTINCT see it. */
+    /** Returns whether two values are equal in the total order, as IN, GROUP BY and DISTINCT compare them. */
     public static boolean same(Value a, Value b) {
         return ValueOrder.compare(a, b) == 0;
     }
 
-    /** Of two values that are the same value the one to show: an integer rather than a float, also inside. */
+    /**
+     * Of two values that are equal in the total order, returns the one to show: an integer rather than a float, also
+     * inside containers.
+     */
     public static Value preferInteger(Value shown, Value other) {
         return switch (shown) {
             case Value.Float number when other instanceof Value.Int -> other;

@@ -3,7 +3,7 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** The functions that choose; they treat NULL and MISSING each in its own way. */
+/** The functions that choose among their arguments. Each treats NULL and MISSING in its own way. */
 final class ConditionalFunctions {
 
     private ConditionalFunctions() {}

@@ -12,8 +12,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A date format in one of two styles: with a {@code %} it is read as {@code %Y-%m-%d}, otherwise as {@code YYYY-MM-DD};
- * the empty one is ISO. What is no field stands for itself.
+ * A date format in one of two styles: like {@code %Y-%m-%d} if it contains a {@code %}, and otherwise like
+ * {@code YYYY-MM-DD}. The empty format is ISO. Characters that are not part of a field are literal.
  */
 final class DateFormat {
     private static final DateFormat ISO = new DateFormat(List.of());
@@ -24,7 +24,7 @@ final class DateFormat {
         this.elements = elements;
     }
 
-    /** One element: a field, or a literal text when the field is null. */
+    /** One element of a format: a field, or a literal string if the field is null. */
     private record Element(@Nullable Field field, String literal) {}
 
     private enum Field {
@@ -148,7 +148,7 @@ final class DateFormat {
         return capitalised(time.getMonth().name());
     }
 
-    /** The runtimes disagree about the names in the root locale. */
+    /** Abbreviates a name by hand, because the runtimes disagree about the names in the root locale. */
     private static String abbreviated(Enum<?> monthOrDay) {
         return capitalised(monthOrDay.name().substring(0, 3));
     }
@@ -173,7 +173,7 @@ final class DateFormat {
         digits(out.append(separator), Math.abs(minutes) % 60, 2);
     }
 
-    /** Reads a date that was written in this format; null when it does not fit. Without a zone it is in UTC. */
+    /** Parses a date in this format, or returns null if it does not match. A date without a zone is in UTC. */
     @Nullable
     ZonedDateTime parse(String text) {
         if (elements.isEmpty()) {
@@ -241,7 +241,7 @@ final class DateFormat {
             while (end < text.length() && "+-:Zz0123456789".indexOf(text.charAt(end)) >= 0 && end - at < 6) {
                 end++;
             }
-            // The longest that fits: "+0900" may be followed by a literal digit only in theory.
+            // Takes the longest valid offset. A literal digit after "+0900" is only a theoretical case.
             ZoneOffset offset = null;
             while (end > at && (offset = Moment.offset(text.substring(at, end))) == null) {
                 end--;

@@ -14,8 +14,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions over dates. A date is an ISO text with a zone or a number of milliseconds since 1970; a result is of
- * the kind that the first date was, in its offset, unless a format or zone is given. What is no date gives MISSING.
+ * The functions over dates. A date is an ISO string with a zone, or a number of milliseconds since 1970. Unless a
+ * format or zone is given, a result has the type and the offset of the first date. An argument that is not a date gives
+ * MISSING.
  */
 final class DateFunctions {
 
@@ -110,7 +111,7 @@ final class DateFunctions {
                 : Value.of(time.toInstant().toEpochMilli());
     }
 
-    /** The date of the first argument, in the format of the second if there is one. */
+    /** Parses the first argument as a date, in the format of the second if there is one. */
     private static @Nullable ZonedDateTime read(Value[] arguments) {
         if (arguments.length == 2 && arguments[0] instanceof Value.Text(String text)) {
             return arguments[1] instanceof Value.Text(String format)
@@ -136,7 +137,7 @@ final class DateFunctions {
             return Value.MISSING; // also where no date comes of it
         }
         List<Value> dates = new ArrayList<>();
-        // Each is counted from the start, so that the 31st comes back after a short month.
+        // Each date is computed from the start, so that the 31st comes back after a short month.
         for (long i = 0; ; i++) {
             ZonedDateTime time = added(start.time(), part, step, i);
             if (time == null || (step > 0 ? !time.isBefore(end.time()) : !time.isAfter(end.time()))) {
@@ -172,7 +173,8 @@ final class DateFunctions {
     }
 
     /**
-     * A time as a result: by the format and zone that may stand at that place of the arguments, else as text or number.
+     * Converts a time to a result: with the format and zone at that index of the arguments if present, and otherwise to
+     * a string or a number.
      */
     private static Value result(
             String name, ZonedDateTime time, boolean asText, Value[] arguments, int formatIndex, Invocation in) {

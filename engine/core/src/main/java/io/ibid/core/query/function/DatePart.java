@@ -21,7 +21,7 @@ enum DatePart {
         this.unit = unit;
     }
 
-    /** The part of that name in any case, null when there is none. */
+    /** Returns the part with that name, ignoring case, or null if there is none. */
     static @Nullable DatePart named(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "year" -> YEAR;
@@ -35,17 +35,17 @@ enum DatePart {
         };
     }
 
-    /** Later by that many parts; a day that the month lacks becomes its last one. */
+    /** Adds that many parts. A day that the resulting month lacks becomes its last day. */
     ZonedDateTime add(ZonedDateTime time, long count) {
         return time.plus(count, unit);
     }
 
-    /** The whole parts from one time to another, towards zero. */
+    /** Returns the number of whole parts from one time to another, truncated towards zero. */
     long between(ZonedDateTime from, ZonedDateTime to) {
         return unit.between(from, to);
     }
 
-    /** The start of the part that the time lies in. */
+    /** Returns the start of the part that contains the time. */
     ZonedDateTime floor(ZonedDateTime time) {
         return switch (this) {
             case YEAR -> time.truncatedTo(ChronoUnit.DAYS).withDayOfYear(1);

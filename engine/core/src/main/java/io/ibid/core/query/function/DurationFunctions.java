@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Durations as text, {@code 1h30m}, and as numbers of a unit, by default milliseconds. */
+/** Converts between durations as strings, such as {@code 1h30m}, and as numbers of a unit, by default milliseconds. */
 final class DurationFunctions {
     private static final BigDecimal SECOND_NS = BigDecimal.valueOf(1_000_000_000L);
 
@@ -45,14 +45,14 @@ final class DurationFunctions {
         if (unit == null || duration == null) {
             return in.wrongType("duration_cast");
         }
-        // All units divide each other or are divided by powers of 2, 3, 5, so 20 digits are more than a double shows.
+        // The quotient need not terminate, but this precision exceeds that of a double.
         BigDecimal number = duration.divide(unit, MathContext.DECIMAL128).stripTrailingZeros();
         return number.scale() <= 0 && number.toBigInteger().bitLength() <= 63
                 ? Value.of(number.longValue())
                 : Value.of(number.doubleValue());
     }
 
-    /** The nanoseconds of a string; null when it is no duration. */
+    /** Parses a duration into nanoseconds, or returns null if the string is invalid. */
     private static @Nullable BigDecimal parse(String text) {
         int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
         if (at == text.length() || text.length() > 256) {
@@ -101,7 +101,10 @@ final class DurationFunctions {
         return Value.of(nanoseconds.signum() < 0 ? "-" + magnitude : magnitude);
     }
 
-    /** From a second on hours, minutes and seconds, below it the unit that leaves a digit before the point. */
+    /**
+     * Formats a second or more as hours, minutes and seconds, and less in the largest unit that leaves a digit before
+     * the point.
+     */
     private static String magnitude(BigDecimal nanoseconds) {
         if (nanoseconds.signum() == 0) {
             return "0s";

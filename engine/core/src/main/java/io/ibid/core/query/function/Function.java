@@ -7,15 +7,15 @@ import io.ibid.core.value.Value;
  *
  * @param name in lower case
  * @param argumentsMax {@link #ANY_NUMBER} for no bound
- * @param strict the rule for MISSING and NULL arguments is applied before the body is called
- * @param deterministic the same arguments give the same result in every execution
+ * @param strict whether a MISSING or NULL argument decides the result without a call of the body
+ * @param deterministic whether the same arguments give the same result in every execution
  */
 public record Function(
         String name, int argumentsMin, int argumentsMax, boolean strict, boolean deterministic, Body body) {
 
     public static final int ANY_NUMBER = Integer.MAX_VALUE;
 
-    /** What a function does; the array may be reused by the caller. */
+    /** The implementation of a function. The caller may reuse the array of arguments. */
     public interface Body {
         Value apply(Value[] arguments, Invocation in);
     }
@@ -28,7 +28,6 @@ public record Function(
         return new Function(name, argumentsMin, argumentsMax, false, true, body);
     }
 
-    /** Calls the function. */
     public Value apply(Value[] arguments, Invocation in) {
         if (strict) {
             boolean anyNull = false;

@@ -72,7 +72,8 @@ public final class Functions {
     }
 
     /**
-     * The known name that resembles the given one, or that other languages have in its place; empty when there is none.
+     * Returns the known name that resembles the given one, or that corresponds to it in other languages. Returns an
+     * empty string if there is none.
      */
     public static String nearest(String name) {
         String elsewhere = ELSEWHERE.get(name);

@@ -3,26 +3,24 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 
-/** What a function may know and tell of the execution it is called in. */
+/** A function's view of the execution that calls it. */
 public interface Invocation {
 
-    /** Milliseconds since 1970, the same during one execution. */
+    /** Returns milliseconds since 1970, constant during one execution. */
     long nowMs();
 
-    /** What {@code request_info()} answers, the same during one execution. */
+    /** Returns the value of {@code request_info()}, constant during one execution. */
     Value request();
 
     /**
-     * Pays for the values that the function parses from a string. They count as the statement's memory until this call
-     * runs again.
+     * Returns the budget for values that the function parses from a string. They count as the statement's memory until
+     * this call runs again.
      */
     ParseBudget parseBudget();
 
-    /**
-     * Counts an operand of the wrong type, for a warning at the end, and answers MISSING, which the function returns.
-     */
+    /** Counts an operand of the wrong type for a warning, and returns MISSING as the function's result. */
     Value wrongType(String function);
 
-    /** Counts a date without a zone, likewise. */
+    /** Counts a date without a zone for a warning, and returns MISSING as the function's result. */
     Value zonelessDate(String function);
 }

@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled LIKE pattern. The text between two {@code %} is a segment; the first is tied to the start, the last to the
- * end, and each between is taken at the first place where it fits. Taking the first place is never wrong, because what
- * a {@code %} swallows does not matter, so nothing is ever tried again and the time is at most text length times
- * pattern length.
+ * A compiled LIKE pattern. The characters between two {@code %} form a segment. The first segment is anchored at the
+ * start and the last at the end, and each other one is matched at the first position where it fits. The first position
+ * is never wrong, because a {@code %} matches anything. So there is no backtracking, and the time is at most the
+ * string's length times the pattern's.
  */
 public final class LikePattern {
 
@@ -19,7 +19,7 @@ public final class LikePattern {
 
     private final int[][] segments;
     private final boolean ignoreCase;
-    /** The segments as plain strings where no {@code _} and no case is involved, which is faster. */
+    /** The segments as plain strings, which match faster; null if the pattern has a {@code _} or ignores case. */
     private final String @Nullable [] plain;
 
     private LikePattern(int[][] segments, boolean ignoreCase, String @Nullable [] plain) {
@@ -31,8 +31,8 @@ public final class LikePattern {
     /**
      * Compiles a pattern.
      *
-     * @param escape the code point that makes the next one literal; one at the pattern's end stands for itself
-     * @return null when the pattern is too long
+     * @param escape the code point that makes the next one literal; at the pattern's end it stands for itself
+     * @return null if the pattern is too long
      */
     public static @Nullable LikePattern compile(String pattern, int escape, boolean ignoreCase) {
         if (QueryThreshold.LIKE_PATTERN_CHARS.isExceededBy(pattern.length())) {
@@ -76,7 +76,7 @@ public final class LikePattern {
         return ignoreCase ? Character.toLowerCase(Character.toUpperCase(codePoint)) : codePoint;
     }
 
-    /** Whether the whole text fits. */
+    /** Returns whether the pattern matches the whole string. */
     public boolean matches(String text) {
         return plain != null ? matchesPlain(text, plain) : matchesFolded(text);
     }
@@ -139,7 +139,7 @@ public final class LikePattern {
         return true;
     }
 
-    /** What every match begins with; nothing when the pattern begins with a wildcard or ignores case. */
+    /** Returns the prefix of all matches, which is empty if the pattern begins with a wildcard or ignores case. */
     public Beginning beginning() {
         int[] first = ignoreCase ? EMPTY : segments[0];
         int length = 0;
@@ -154,21 +154,21 @@ public final class LikePattern {
     }
 
     /**
-     * The beginning of all matches.
+     * The common prefix of all matches.
      *
-     * @param whole whether it is the only match
-     * @param any whether everything that begins so is a match
+     * @param whole whether the prefix itself is the only match
+     * @param any whether every string with this prefix matches
      */
     public record Beginning(String text, boolean whole, boolean any) {
 
-        /** The least text after all that begin so, null when there is none. */
+        /** Returns the least string that is greater than all strings with this prefix, or null if there is none. */
         public @Nullable String after() {
             int end = text.length();
             while (end > 0) {
                 int last = text.codePointBefore(end);
                 end -= Character.charCount(last);
                 if (last < Character.MAX_CODE_POINT) {
-                    // No text holds a surrogate by itself.
+                    // No string holds a lone surrogate.
                     int next = last == Character.MIN_SURROGATE - 1 ? Character.MAX_SURROGATE + 1 : last + 1;
                     return text.substring(0, end) + Character.toString(next);
                 }

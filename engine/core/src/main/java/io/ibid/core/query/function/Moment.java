@@ -10,16 +10,16 @@ import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A date as functions take it, to the millisecond, from year 1 to 9999.
+ * A date argument of a function, to the millisecond, from year 1 to 9999.
  *
- * @param time in the offset it was given in; numbers are in UTC
- * @param text whether it was given as text, as which its results are then given too
+ * @param time in the offset in which it was given; UTC for a number
+ * @param text whether it was given as a string, in which case results are strings too
  */
 record Moment(ZonedDateTime time, boolean text) {
     private static final long EPOCH_MS_MIN = -62_135_596_800_000L;
     private static final long EPOCH_MS_MAX = 253_402_300_799_999L;
 
-    /** The moment of a value, or null: no date, or a string without a zone. */
+    /** Returns the date of a value, or null if the value is not a date or is a string without a zone. */
     static @Nullable Moment of(Value value) {
         return switch (value) {
             case Value.Int(long epochMs) -> ofEpochMs(epochMs);
@@ -43,7 +43,7 @@ record Moment(ZonedDateTime time, boolean text) {
         return time.getYear() >= 1 && time.getYear() <= 9999;
     }
 
-    /** The zone of that name or offset, null when there is none. */
+    /** Returns the zone with that name or offset, or null if there is none. */
     static @Nullable ZoneId zone(String name) {
         try {
             return ZoneId.of(name);
@@ -52,7 +52,7 @@ record Moment(ZonedDateTime time, boolean text) {
         }
     }
 
-    /** Reads {@code YYYY-MM-DDThh:mm[:ss[.f]]} and a zone; null when it is something else. */
+    /** Parses {@code YYYY-MM-DDThh:mm[:ss[.f]]} and a zone, or returns null for any other string. */
     private static @Nullable ZonedDateTime parseIso(String text) {
         int at = isoTimeEnd(text);
         if (at < 0) {
@@ -62,7 +62,7 @@ record Moment(ZonedDateTime time, boolean text) {
         return offset == null ? null : isoTime(text, at, offset);
     }
 
-    /** Whether a string would be a date if it had a zone. */
+    /** Returns whether a string would be a date if it had a zone. */
     static boolean lacksZone(Value value) {
         if (!(value instanceof Value.Text(String text))) {
             return false;
@@ -72,7 +72,7 @@ record Moment(ZonedDateTime time, boolean text) {
                 : isoTimeEnd(text) == text.length() && isoTime(text, text.length(), ZoneOffset.UTC) != null;
     }
 
-    /** Where the time of an ISO text ends, or -1 when it is none. */
+    /** Returns the offset at which the time of an ISO string ends, or -1 if the string has another form. */
     private static int isoTimeEnd(String text) {
         if (text.length() < 16 || !hasShape(text, "0000-00-00T00:00")) {
             return -1;
@@ -125,7 +125,7 @@ record Moment(ZonedDateTime time, boolean text) {
                 offset);
     }
 
-    /** That time, null when there is none. */
+    /** Returns that time, or null if it does not exist or is out of range. */
     static @Nullable ZonedDateTime time(
             int year, int month, int day, int hour, int minute, int second, int millisecond, ZoneId zone) {
         try {
@@ -137,7 +137,7 @@ record Moment(ZonedDateTime time, boolean text) {
         }
     }
 
-    /** Reads {@code Z}, {@code +hh:mm}, {@code +hhmm} or {@code +hh}; null when it is something else. */
+    /** Parses {@code Z}, {@code +hh:mm}, {@code +hhmm} or {@code +hh}, or returns null for any other string. */
     static @Nullable ZoneOffset offset(String text) {
         if (text.equals("Z") || text.equals("z")) {
             return ZoneOffset.UTC;

@@ -23,7 +23,7 @@ final class NumberFunctions {
         };
     }
 
-    /** The result is a float, whatever the operand is. */
+    /** Rounds up or down. The result is a float, whatever the operand's type. */
     private static Value rounded(String name, Value operand, Invocation in) {
         if (!Arithmetic.isNumber(operand)) {
             return in.wrongType(name);

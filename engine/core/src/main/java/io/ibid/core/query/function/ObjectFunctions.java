@@ -5,7 +5,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The functions over objects. They make new values; no document is changed by them. */
+/** The functions over objects. They compute new values, and change no document. */
 final class ObjectFunctions {
 
     private ObjectFunctions() {}
@@ -48,7 +48,7 @@ final class ObjectFunctions {
         return new Value.Array(values);
     }
 
-    /** A key that exists is replaced only when the fourth argument is TRUE. */
+    /** Sets a key. An existing key is replaced only if the fourth argument is TRUE. */
     private static Value set(Value[] arguments, Invocation in) {
         if (!(arguments[0] instanceof Value.Struct object) || !(arguments[1] instanceof Value.Text(String key))) {
             return in.wrongType("object_set");
@@ -62,7 +62,7 @@ final class ObjectFunctions {
                 : copy(object).put(key, arguments[2]).build();
     }
 
-    /** A key that does not exist is accepted only when the third argument is TRUE. */
+    /** Removes a key. A key that does not exist is accepted only if the third argument is TRUE. */
     private static Value unset(Value[] arguments, Invocation in) {
         if (!(arguments[0] instanceof Value.Struct object) || !(arguments[1] instanceof Value.Text(String key))) {
             return in.wrongType("object_unset");
@@ -87,7 +87,7 @@ final class ObjectFunctions {
         return result.build();
     }
 
-    /** A key that does not exist cannot be renamed: MISSING, as object_unset has it. */
+    /** Renames a key. A key that does not exist gives MISSING, as in object_unset. */
     private static Value rename(Value[] arguments, Invocation in) {
         if (!(arguments[0] instanceof Value.Struct object)
                 || !(arguments[1] instanceof Value.Text(String oldKey))

@@ -6,10 +6,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** The functions that take characters from the ends of a string or put some there. */
+/** The functions that trim, pad and repeat strings. */
 final class PaddingFunctions {
 
-    /** So many characters are compared one by one. */
+    /** Up to this many characters are searched linearly. */
     private static final int FEW = 32;
 
     private PaddingFunctions() {}
@@ -24,7 +24,7 @@ final class PaddingFunctions {
                 Function.strict("repeat", 2, 2, PaddingFunctions::repeat));
     }
 
-    /** The second argument is the set of characters to take; without it white space. */
+    /** Trims a string. The second argument is the set of characters to remove, and defaults to white space. */
     private static Value trim(String name, Value[] arguments, Invocation in, boolean left, boolean right) {
         if (!(arguments[0] instanceof Value.Text(String text))
                 || (arguments.length == 2 && !(arguments[1] instanceof Value.Text))) {

@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Estimates how many instructions RE2 makes of an expression, before it makes them. Repetitions are copies there, and
- * nested ones multiply: {@code ((a{1000}){1000}){1000}} would be a billion of them out of 24 characters. RE2 for Java
- * does not guard against that.
+ * Estimates how many instructions RE2 compiles an expression to, without compiling it. RE2 expands repetitions into
+ * copies, and nested ones multiply: the 24 characters of {@code ((a{1000}){1000}){1000}} would give a billion
+ * instructions. RE2/J does not guard against that.
  */
 final class RegularExpressionSize {
     private static final Pattern BOUNDS = Pattern.compile("[0-9]{1,9}(,[0-9]{0,9})?");
@@ -16,7 +16,7 @@ final class RegularExpressionSize {
 
     private final String expression;
     private int at;
-    /** The size of what is read so far on this level of parentheses, without the last atom. */
+    /** The size read so far at this level of parentheses, without the last atom. */
     private long sum;
     /** The size of the last atom, which a repetition multiplies. */
     private long last;
@@ -25,7 +25,7 @@ final class RegularExpressionSize {
         this.expression = expression;
     }
 
-    /** An estimate that is never much too low; of an invalid expression any number. */
+    /** Returns an estimate that is never much too low. For an invalid expression the result is arbitrary. */
     static long of(String expression) {
         return new RegularExpressionSize(expression).read();
     }
@@ -86,7 +86,7 @@ final class RegularExpressionSize {
         }
     }
 
-    /** Skips a class, whose first character may be a closing bracket that does not close it. */
+    /** Skips a character class, whose first character may be a literal closing bracket. */
     private void skipClass() {
         if (at < expression.length() && expression.charAt(at) == '^') {
             at++;

@@ -7,22 +7,22 @@ import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Regular expressions for {@code regexp_like} and SIMILAR TO. RE2 because patterns come from outside: its time is
- * linear in the text whatever the pattern is, where a backtracking engine can be kept busy for ever.
+ * Regular expressions for {@code regexp_like} and SIMILAR TO. Patterns are untrusted, so they run on RE2, whose time is
+ * linear in the string for any pattern. A backtracking engine could be kept busy for ever.
  */
 public final class RegularExpressions {
 
-    /** What stands behind the opening brace of a repetition. */
+    /** The rest of a repetition after its opening brace. */
     private static final Pattern TIMES = Pattern.compile("[0-9]{1,9}(,[0-9]{0,9})?\\}");
 
     private RegularExpressions() {}
 
     /**
-     * Compiles an expression that is searched for anywhere in the text.
+     * Compiles an expression that may match anywhere in a string.
      *
-     * @param flags letters out of {@code icmnsx}; of {@code i} and {@code c} the later one counts, {@code n} is
+     * @param flags letters out of {@code icmnsx}. Of {@code i} and {@code c} the later one counts, and {@code n} means
      *     {@code s}
-     * @return null when the expression or a flag is invalid
+     * @return null if the expression or a flag is invalid
      */
     public static @Nullable Pattern compile(String expression, String flags) {
         int bits = 0;
@@ -43,10 +43,10 @@ public final class RegularExpressions {
     }
 
     /**
-     * Compiles a SIMILAR TO pattern: {@code %} and {@code _} as in LIKE, {@code |}, brackets, groups and quantifiers as
-     * in regular expressions, tied to both ends of the text.
+     * Compiles a SIMILAR TO pattern, which is anchored at both ends. {@code %} and {@code _} work as in LIKE, and
+     * {@code |}, brackets, groups and quantifiers as in regular expressions.
      *
-     * @return null when the pattern is invalid
+     * @return null if the pattern is invalid
      */
     public static @Nullable Pattern compileSimilar(String pattern, int escape) {
         return compiled(ofSimilar(pattern, escape), 0);
@@ -107,7 +107,7 @@ public final class RegularExpressions {
         }
     }
 
-    /** Says why {@link #compile} gives null for these. */
+    /** Returns the reason why {@link #compile} rejects these arguments. */
     public static String fault(String expression, String flags) {
         for (int i = 0; i < flags.length(); i++) {
             if ("icmnsx".indexOf(flags.charAt(i)) < 0) {
@@ -117,7 +117,7 @@ public final class RegularExpressions {
         return fault(flags.contains("x") ? withoutBlanks(expression) : expression);
     }
 
-    /** Says why {@link #compileSimilar} gives null for these. */
+    /** Returns the reason why {@link #compileSimilar} rejects these arguments. */
     public static String similarFault(String pattern, int escape) {
         return fault(ofSimilar(pattern, escape));
     }
@@ -134,7 +134,9 @@ public final class RegularExpressions {
         }
     }
 
-    /** RE2 has no flag x, so it is done by hand: blanks and comments outside brackets go, unless escaped. */
+    /**
+     * Implements the flag x, which RE2 lacks: removes blanks and comments outside brackets, unless they are escaped.
+     */
     private static String withoutBlanks(String expression) {
         StringBuilder kept = new StringBuilder();
         boolean inClass = false;

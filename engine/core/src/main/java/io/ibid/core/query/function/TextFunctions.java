@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The functions over text. Positions and lengths count code points from 0. */
+/** The functions over strings. Positions and lengths count code points from 0. */
 final class TextFunctions {
 
     /** The operator {@code ||}. */
@@ -53,12 +53,12 @@ final class TextFunctions {
                 Function.strict("regexp_like", 2, 3, TextFunctions::regexpLike));
     }
 
-    /** What a function of one text does. */
+    /** The body of a function of one string. */
     interface OfText {
         Value apply(String text);
     }
 
-    /** What a function of two strings does. */
+    /** The body of a function of two strings. */
     interface OfTexts {
         Value apply(String first, String second);
     }
@@ -124,7 +124,7 @@ final class TextFunctions {
         return Value.of(text.substring(begin, text.offsetByCodePoints(begin, (int) (to - from))));
     }
 
-    /** {@code ||} and concat. */
+    /** Implements {@code ||} and concat. */
     static Value concat(String name, Value[] arguments, Invocation in) {
         StringBuilder result = new StringBuilder();
         for (Value argument : arguments) {

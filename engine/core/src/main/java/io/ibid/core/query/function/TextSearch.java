@@ -3,13 +3,13 @@ package io.ibid.core.query.function;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Looks for a string in others. In linear time also where the text nearly fits everywhere (Knuth, Morris and Pratt,
- * 1977), which the JDK's own search does not promise. Immutable.
+ * Searches for one string in others. It takes linear time even if the string nearly matches everywhere (Knuth, Morris
+ * and Pratt, 1977), which the JDK's own search does not promise. Immutable.
  */
 final class TextSearch {
 
     private final String part;
-    /** For each beginning of the text how much of its end is a beginning as well. */
+    /** For each prefix of the searched string, the length of its longest proper suffix that is also a prefix. */
     private final int[] borders;
 
     TextSearch(String part) {
@@ -21,7 +21,7 @@ final class TextSearch {
         }
     }
 
-    /** How much fits after one more character. */
+    /** Returns the length of the matched prefix after one more character. */
     private int step(int fitting, char next) {
         int length = fitting;
         while (length > 0 && part.charAt(length) != next) {
@@ -30,7 +30,7 @@ final class TextSearch {
         return part.charAt(length) == next ? length + 1 : length;
     }
 
-    /** Where it stands first from a place on, or a negative number. */
+    /** Returns the first offset of the searched string from {@code from} on, or a negative number. */
     int in(String text, int from) {
         if (borders.length == 0) {
             return text.indexOf(part, from);

@@ -3,9 +3,9 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Value;
 
 /**
- * Logic over TRUE, FALSE, NULL and MISSING. Any other value is a wrong type and counts as MISSING. The tables are those
- * of SQL++, from which DQL descends: FALSE decides AND, TRUE decides OR, and below that MISSING is stronger than NULL
- * in AND and weaker in OR.
+ * Logic over TRUE, FALSE, NULL and MISSING. Any other value has the wrong type, and counts as MISSING. The truth tables
+ * are those of SQL++, from which DQL descends: FALSE decides AND, and TRUE decides OR. Otherwise MISSING takes
+ * precedence over NULL in AND, and NULL over MISSING in OR.
  */
 public final class Truth {
 
@@ -55,7 +55,7 @@ public final class Truth {
         return Value.of(isTrue(a) != isTrue(b));
     }
 
-    /** Whether a condition holds: only TRUE does. */
+    /** Returns whether a condition holds, which only TRUE does. */
     public static boolean isTrue(Value value) {
         return value instanceof Value.Bool bool && bool.value();
     }
@@ -72,7 +72,7 @@ public final class Truth {
         return value instanceof Value.Missing;
     }
 
-    /** Whether the value is NULL or MISSING. */
+    /** Returns whether the value is NULL or MISSING. */
     public static boolean isAbsent(Value value) {
         return value instanceof Value.Null || value instanceof Value.Missing;
     }

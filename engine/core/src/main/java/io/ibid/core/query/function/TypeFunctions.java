@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
 import java.util.Base64;
 import java.util.List;
 
-/** The functions that ask for types and convert between values and their text. */
+/** The functions that test types, and convert between values and strings. */
 final class TypeFunctions {
 
     private TypeFunctions() {}

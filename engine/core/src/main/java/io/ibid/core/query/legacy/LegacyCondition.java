@@ -7,23 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Conditions of the older language as DQL: {@code &&}, {@code ||}, {@code !}, {@code ==}, {@code !=}, {@code <},
- * {@code <=}, {@code >}, {@code >=}, {@code contains(list or text, value)}, {@code starts_with}, {@code ends_with},
- * {@code regex}, paths like {@code a.b['c-d'][0]}, and arguments as {@code $args.name}. {@code x == null} holds for an
- * absent field too; every other comparison holds for none.
+ * Translates conditions of the legacy language to DQL. That language has {@code &&}, {@code ||}, {@code !}, {@code ==},
+ * {@code !=}, {@code <}, {@code <=}, {@code >}, {@code >=}, {@code contains(list or string, value)},
+ * {@code starts_with}, {@code ends_with}, {@code regex}, paths like {@code a.b['c-d'][0]}, and arguments as
+ * {@code $args.name}. For an absent field, {@code x == null} holds and no other comparison does.
  */
 public final class LegacyCondition {
 
     private LegacyCondition() {}
 
     /**
-     * The condition as DQL, in which an argument {@code $args.name} is the parameter {@code :name}. An argument that is
-     * null means the same as {@code null}.
+     * Returns the condition as DQL, in which an argument {@code $args.name} is the parameter {@code :name}. An argument
+     * whose value is null means the same as the literal {@code null}.
      *
-     * @param arguments by name; the DQL is executed with the same ones
-     * @param collection whose documents are asked, so that a field of the same name stays a field; empty for none
-     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} or {@code query/parameter}, with the place
-     *     in the older text
+     * @param arguments the arguments by name, with which the DQL must be executed too
+     * @param collection qualifies the fields, so that a field with the collection's name stays a field; empty for none
+     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} or {@code query/parameter}, with the
+     *     position in the legacy condition
      */
     public static String toDql(String text, Value.Struct arguments, String collection) {
         Expression condition = new LegacyParser(text, arguments, collection).condition();
@@ -31,20 +31,20 @@ public final class LegacyCondition {
     }
 
     /**
-     * A path of the older language as DQL.
+     * Returns a path of the legacy language as DQL.
      *
      * @param collection as in {@link #toDql}
-     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the place in the path
+     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the position in the path
      */
     public static String pathToDql(String path, String collection) {
         return Printer.print(new LegacyParser(path, Value.Struct.EMPTY, collection).path());
     }
 
     /**
-     * The steps of a path of the older language: a string for each field name, and an integer for each list index. The
-     * first is a name.
+     * Returns the steps of a legacy path: a string for each field name, and an integer for each list index. The first
+     * step is a name.
      *
-     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the place in the path
+     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the position in the path
      */
     public static List<Value> steps(String path) {
         List<Value> steps = new ArrayList<>();

@@ -4,14 +4,14 @@ import io.ibid.core.error.NearestName;
 import java.util.List;
 import java.util.Locale;
 
-/** What a caller who writes DQL, SQL or JavaScript into the older language probably wants. */
+/** Hints for the error messages of a caller who has written DQL, SQL or JavaScript instead of the legacy language. */
 final class LegacyHints {
     /** The functions, each with two arguments. */
     static final List<String> FUNCTIONS = List.of("contains", "starts_with", "ends_with", "regex");
 
     private LegacyHints() {}
 
-    /** After a character that begins no token. */
+    /** Returns the hint for a character that begins no token. */
     static String sign(char c) {
         return switch (c) {
             case '=' -> "; equality is written `==`";
@@ -24,7 +24,7 @@ final class LegacyHints {
         };
     }
 
-    /** After what stands where an operator or the end has to be. */
+    /** Returns the hint for a token that stands where an operator or the end was expected. */
     static String operator(LegacyToken found, boolean afterComparison) {
         if (found.kind() == LegacyToken.Kind.SIGN) {
             return switch (found.text()) {
@@ -48,7 +48,7 @@ final class LegacyHints {
         };
     }
 
-    /** After a name where a condition begins. */
+    /** Returns the hint for a name at the beginning of a condition. */
     static String beginning(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "select", "insert", "update", "delete", "evict" ->
@@ -58,7 +58,7 @@ final class LegacyHints {
         };
     }
 
-    /** After a function that does not exist. */
+    /** Returns the hint for an unknown function. */
     static String function(String name) {
         String nearest = NearestName.resembling(name, FUNCTIONS);
         return nearest.isEmpty()

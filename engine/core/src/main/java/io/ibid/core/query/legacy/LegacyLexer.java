@@ -8,12 +8,12 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a string of the older language into tokens. */
+/** Splits a string of the legacy language into tokens. */
 final class LegacyLexer {
     private static final List<String> SIGNS =
             List.of("&&", "||", "==", "!=", "<=", ">=", "<", ">", "!", "(", ")", "[", "]", ",", ".", "-");
 
-    /** The digits of the greatest integer. */
+    /** The number of digits of the greatest integer. */
     private static final int INTEGER_DIGITS_MAX = 19;
 
     private final String text;
@@ -23,7 +23,7 @@ final class LegacyLexer {
         this.text = text;
     }
 
-    /** All tokens, the last one of them the end. */
+    /** Returns all tokens, the last of which marks the end. */
     static List<LegacyToken> scan(String text) {
         LegacyLexer lexer = new LegacyLexer(text);
         List<LegacyToken> tokens = new ArrayList<>();
@@ -106,7 +106,7 @@ final class LegacyLexer {
         }
     }
 
-    /** A number that does not fit an integer is a float, as in DQL. */
+    /** Parses a number. One that does not fit an integer becomes a float, as in DQL. */
     private Value number(String digits, boolean whole, int start) {
         if (whole && digits.length() <= INTEGER_DIGITS_MAX) {
             BigInteger number = new BigInteger(digits);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Parses one condition by recursive descent, into DQL's tree. Confinement: one call. */
+/** Parses one legacy condition into DQL's syntax tree, by recursive descent. Confined to one call. */
 final class LegacyParser {
 
     private static final String ARGUMENTS = "$args";
@@ -32,7 +32,7 @@ final class LegacyParser {
         this.collection = collection;
     }
 
-    /** The whole text as one condition. */
+    /** Parses the whole string as one condition. */
     Expression condition() {
         if (peek().kind() == Kind.END) {
             throw error("a condition is missing; `findAll()` selects everything", peek());
@@ -47,7 +47,7 @@ final class LegacyParser {
         return condition;
     }
 
-    /** The whole text as one path of a document. Its first name may be quoted too: {@code ['first name']}. */
+    /** Parses the whole string as one path in a document. The first name may be quoted too: {@code ['first name']}. */
     Expression path() {
         LegacyToken first = take();
         Expression path;
@@ -136,7 +136,7 @@ final class LegacyParser {
         };
     }
 
-    /** Whether it is {@code null}, or an argument that is. */
+    /** Returns whether the expression is the literal {@code null}, or an argument whose value is null. */
     private boolean isNull(Expression expression) {
         Value known = LegacyTerms.known(expression, arguments);
         return known instanceof Value.Null;
@@ -281,7 +281,7 @@ final class LegacyParser {
         return tokens.get(next);
     }
 
-    /** The next token; the end stays the next one. */
+    /** Consumes the next token. The end token is never consumed. */
     private LegacyToken take() {
         LegacyToken token = peek();
         if (token.kind() != Kind.END) {

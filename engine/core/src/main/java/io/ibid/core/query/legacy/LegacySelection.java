@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which documents of a collection an operation is about, and what DQL says for it. Immutable.
+ * The documents of a collection that a legacy operation selects, and the DQL statements for them. Immutable.
  *
  * @param query the condition as the application wrote it
- * @param condition the same as DQL; empty for all documents
- * @param order ORDER BY terms
- * @param limit how many at most; negative for all
- * @param offset how many are left out before them
+ * @param condition the condition as DQL; empty for all documents
+ * @param order the terms of ORDER BY
+ * @param limit the greatest number of documents; negative for all
+ * @param offset the number of documents that are skipped first
  */
 public record LegacySelection(
         String collection,
@@ -23,18 +23,18 @@ public record LegacySelection(
         int limit,
         int offset) {
 
-    /** All documents. */
+    /** Selects all documents. */
     public static LegacySelection all(String collection) {
         return new LegacySelection(collection, "", "", Value.Struct.EMPTY, List.of(), -1, 0);
     }
 
-    /** Those for which a condition of the older language holds. */
+    /** Selects the documents that meet a condition of the legacy language. */
     public static LegacySelection matching(String collection, String query, Value.Struct arguments) {
         String condition = LegacyCondition.toDql(query, arguments, collection);
         return new LegacySelection(collection, query, condition, arguments, List.of(), -1, 0);
     }
 
-    /** The one with this id. */
+    /** Selects the document with this id. */
     public static LegacySelection of(String collection, Value id) {
         Value.Struct arguments = Value.Struct.builder().put("id", id).build();
         return matching(collection, "_id == $args.id", arguments);
@@ -54,27 +54,27 @@ public record LegacySelection(
         return new LegacySelection(collection, query, condition, arguments, order, limit, leftOut);
     }
 
-    /** Whether it is a part of what matches. */
+    /** Returns whether a limit or an offset selects only some of the matching documents. */
     public boolean isPart() {
         return limit >= 0 || offset > 0;
     }
 
-    /** Reads them; in the order of their ids unless another one is asked for. */
+    /** Returns the statement that reads the documents, in id order unless another order is set. */
     public String select() {
         return statement("SELECT * FROM ") + tail(true);
     }
 
-    /** Gives one row, with the number of matching documents as {@code count}. */
+    /** Returns the statement whose one row has the number of matching documents as {@code count}. */
     public String count() {
         return statement("SELECT COUNT(*) AS `count` FROM ").toString();
     }
 
-    /** Gives a row with the {@code _id} of each matching document. */
+    /** Returns the statement that has a row with the {@code _id} of each matching document. */
     public String ids() {
         return statement("SELECT " + name(collection) + ".`_id` FROM ").toString();
     }
 
-    /** What remote peers are asked for: a subscription has neither order nor limits. */
+    /** Returns the query of a subscription, which has neither order nor limits. */
     public String subscription() {
         return statement("SELECT * FROM ").toString();
     }
@@ -107,7 +107,7 @@ public record LegacySelection(
         return out.toString();
     }
 
-    /** The name of a collection or field as DQL has it. */
+    /** Returns the name of a collection or field, quoted for DQL. */
     public static String name(String name) {
         StringBuilder out = new StringBuilder();
         Notation.name(out, name);

@@ -5,12 +5,12 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What single pieces of the older language are in DQL. */
+/** Translates single constructs of the legacy language to DQL expressions. */
 final class LegacyTerms {
 
     private LegacyTerms() {}
 
-    /** {@code x == null}, or its opposite: an absent field counts as null here. */
+    /** Translates {@code x == null} or {@code x != null}, in which an absent field counts as null. */
     static Expression nullTest(int at, Expression operand, boolean isNull) {
         List<Expression> tests =
                 List.of(new Expression.IsNull(at, operand, !isNull), new Expression.IsMissing(at, operand, !isNull));
@@ -26,7 +26,7 @@ final class LegacyTerms {
         return new Expression.Member(at, base, name);
     }
 
-    /** A call of one of the functions. */
+    /** Translates a function call. */
     static Expression call(int at, String name, Expression first, Expression second, Value.Struct arguments) {
         return switch (name) {
             case "contains" -> contains(at, first, second, arguments);
@@ -36,9 +36,9 @@ final class LegacyTerms {
     }
 
     /**
-     * Asks a list for an element, and a string for a part of it. A list that is known is written as IN, which an index
-     * can serve; one with null in it is not, because IN leaves it open whether a value that is none of the others is
-     * that null.
+     * Translates {@code contains}, which searches a list for an element or a string for a substring. A known list
+     * becomes IN, which an index can serve. A list with null does not, because IN would then give NULL instead of FALSE
+     * for a value that is not in the list.
      */
     private static Expression contains(int at, Expression list, Expression element, Value.Struct arguments) {
         if (isPlainList(list, arguments)) {
@@ -64,7 +64,10 @@ final class LegacyTerms {
                 && !array.elements().contains(Value.NULL);
     }
 
-    /** The value when it does not depend on the document, an absent part of an argument being null; else MISSING. */
+    /**
+     * Returns the expression's value if it does not depend on the document, and otherwise MISSING. An absent part of an
+     * argument is null.
+     */
     static Value known(Expression expression, Value.Struct arguments) {
         return switch (expression) {
             case Expression.Literal literal -> literal.value();

@@ -3,12 +3,12 @@ package io.ibid.core.query.legacy;
 import io.ibid.core.value.Value;
 
 /**
- * One token of the older language.
+ * One token of the legacy language.
  *
- * @param at its offset in the text, in chars
- * @param end the offset behind it
+ * @param at its start offset in the string, in chars
+ * @param end its exclusive end offset
  * @param text a name, an operator, or the token as written
- * @param value what a number or a string stands for, else MISSING
+ * @param value the value of a number or a string, and otherwise MISSING
  */
 record LegacyToken(Kind kind, int at, int end, String text, Value value) {
 
@@ -25,7 +25,7 @@ record LegacyToken(Kind kind, int at, int end, String text, Value value) {
         return kind == Kind.SIGN && text.equals(sign);
     }
 
-    /** How a message shows it. */
+    /** Returns the token as an error message shows it. */
     String shown() {
         return kind == Kind.END ? "the end" : "`" + text + "`";
     }

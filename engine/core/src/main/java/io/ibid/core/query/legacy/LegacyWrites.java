@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class LegacyWrites {
     private LegacyWrites() {}
 
-    /** Inserts the document {@code :value}, or overwrites the fields that it has. */
+    /** Returns the statement that inserts the document {@code :value}, or overwrites the fields that it supplies. */
     public static String upsert(String collection, SortedMap<Path, FieldType> types) {
         return "INSERT INTO " + declared(collection, types) + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
     }
@@ -40,8 +40,8 @@ public final class LegacyWrites {
     }
 
     /**
-     * A field to write. It is qualified, because DQL would take a first name that equals the collection's for the
-     * collection.
+     * Returns the path of a field to write. It is qualified, because DQL would read a first name that equals the
+     * collection's name as the collection.
      */
     public static String field(String collection, Path path) {
         return path.keys().stream()
@@ -59,12 +59,12 @@ public final class LegacyWrites {
         return declared(collection, types);
     }
 
-    /** @param types no path begins another one */
+    /** @param types the declared types; no path is a prefix of another */
     private static String declared(String collection, SortedMap<Path, FieldType> types) {
         return types.isEmpty() ? name(collection) : "COLLECTION " + name(collection) + " " + definitions(types, 0);
     }
 
-    /** The definitions of paths that agree in their first {@code depth} names. */
+    /** Returns the type definitions of paths that share their first {@code depth} names. */
     private static String definitions(SortedMap<Path, FieldType> types, int depth) {
         SortedMap<String, SortedMap<Path, FieldType>> byName = new TreeMap<>();
         types.forEach((path, type) -> byName.computeIfAbsent(path.key(depth), unused -> new TreeMap<>())

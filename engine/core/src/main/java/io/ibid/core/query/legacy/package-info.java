@@ -1,6 +1,6 @@
 /**
- * The condition language that came before DQL: {@code color == 'red' && mileage > $args.most}. Its text becomes DQL's
- * own tree, and from there on is DQL. Hostile text costs linear time and a bounded stack.
+ * The legacy condition language, which came before DQL: {@code color == 'red' && mileage > $args.most}. A condition is
+ * parsed into DQL's own syntax tree, and is DQL from there on. Hostile input costs linear time and a bounded stack.
  * {@link io.ibid.core.query.legacy.LegacySelection} and {@link io.ibid.core.query.legacy.LegacyWrites} build the
  * statements that the SDK's query builder and the legacy HTTP routes run.
  */

@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the author of a statement, or the settings, tell the planner about one FROM term.
+ * The planner's directives for one FROM term, from the statement or from the settings.
  *
- * @param indexScans false: no index is used
- * @param preferOrder an index that gives the order is taken whatever it costs
+ * @param indexScans false to use no index
+ * @param preferOrder whether an index that provides the order is chosen whatever it costs
  * @param intersectsMax the most indexes in an intersection; 0 leaves it to the planner
  * @param scansMax the most index scans for one term
- * @param inListMax the most elements of IN that become ranges of their own
+ * @param inListMax the most elements of an IN that become separate ranges
  * @param rangesMax the most ranges of one index scan that are not single values
  * @param joinsMax the most joins of the statement
- * @param profile the statement answers its profile too
- * @param indexes the only indexes that may be used, and then rather than a scan of the collection; empty: none; null:
+ * @param profile whether the statement also returns its profile
+ * @param indexes the only indexes that may be used, which are then preferred to a scan; empty for none, and null for
  *     any
  */
 public record Directives(
@@ -43,7 +43,7 @@ public record Directives(
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }
 
-    /** Whether no index may be used. */
+    /** Returns whether no index may be used. */
     public boolean forbidIndexes() {
         return !indexScans || (indexes != null && indexes.isEmpty());
     }

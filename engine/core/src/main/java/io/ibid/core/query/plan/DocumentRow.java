@@ -4,7 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Value;
 
-/** A whole document as an answer; decoded only when a caller asks for the value. */
+/** A whole document as a result row, which is decoded only when a caller asks for its value. */
 record DocumentRow(Row document) implements ResultRow {
 
     @Override

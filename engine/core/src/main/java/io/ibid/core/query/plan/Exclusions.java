@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class Exclusions {
     private final Node root = new Node();
 
-    /** What is left out at one name; with nothing below it, the field itself. */
+    /** The exclusions under one name: the whole field, or some of its children. */
     private static final class Node {
         private final SortedMap<String, Node> below = new TreeMap<>();
         private boolean whole;
@@ -26,7 +26,7 @@ public final class Exclusions {
         }
     }
 
-    /** Adds all other fields of a document to an answer. */
+    /** Adds the fields of a document that are not excluded to a result row. */
     void putOthers(Value.Struct document, Value.Struct.Builder target) {
         putOthers(root, document, target);
     }

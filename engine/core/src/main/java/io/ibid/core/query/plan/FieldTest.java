@@ -10,11 +10,11 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * A condition on one field that depends on nothing else of its row, so that the values for which it is TRUE are known
- * before any row is.
+ * A condition on one field that depends on no other field of its row, so that the matching values are known before a
+ * row is read.
  *
- * @param operands what the field is compared with
- * @param constant whether the operands depend on no row at all; otherwise on rows of earlier FROM terms
+ * @param operands the expressions that the field is compared with
+ * @param constant whether the operands depend on no row at all, as opposed to the rows of earlier FROM terms
  */
 public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean constant) {
 
@@ -26,14 +26,14 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         GREATER,
         GREATER_EQUAL,
         /**
-         * Not before the operand in the sort order, whatever its type: what {@code [field, …] > [operand, …]} requires.
+         * Not before the operand in the sort order, whatever its type, as {@code [field, …] > [operand, …]} requires.
          */
         FROM,
         /** Not after the operand in the sort order, whatever its type. */
         UP_TO,
-        /** One of the operands. */
+        /** Equal to one of the operands. */
         LISTED,
-        /** One of the elements of the only operand. */
+        /** Equal to one of the elements of the only operand. */
         ELEMENT,
         BETWEEN,
         NOT_BETWEEN,
@@ -41,10 +41,10 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         NOT_NULL,
         MISSING,
         NOT_MISSING,
-        /** Fits a pattern with an escape character. */
+        /** Matches a pattern, which has an escape character. */
         LIKE;
 
-        /** The share of documents that meet it, roughly. */
+        /** Estimates the share of documents that pass the test. */
         public double share() {
             return switch (this) {
                 case EQUAL, NULL, MISSING -> 0.1;
@@ -54,12 +54,14 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
             };
         }
 
-        /** Whether it names single values, so that the next key of an index can be of use. */
+        /**
+         * Returns whether the test allows only single values, so that the next key of an index can narrow the search.
+         */
         public boolean namesValues() {
             return this == EQUAL || this == LISTED || this == ELEMENT || this == NULL || this == MISSING;
         }
 
-        /** TRUE just where this one is FALSE; itself when there is none. */
+        /** Returns the kind that is TRUE exactly where this one is FALSE, or this kind itself if there is none. */
         public Kind complement() {
             return switch (this) {
                 case EQUAL -> NOT_EQUAL;
@@ -78,7 +80,7 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
             };
         }
 
-        /** The same comparison with its sides changed. */
+        /** Returns the same comparison with its sides swapped. */
         public Kind mirrored() {
             return switch (this) {
                 case LESS -> GREATER;
@@ -90,7 +92,9 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         }
     }
 
-    /** The values for which it is TRUE; a list longer than that becomes one range. */
+    /**
+     * Returns the values for which the test is TRUE. A list of more than {@code inListMax} values becomes one range.
+     */
     Ranges ranges(Scope scope, int inListMax) {
         return switch (kind) {
             case NULL -> Ranges.of(Value.NULL);
@@ -118,7 +122,10 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         };
     }
 
-    /** Inside an array MISSING becomes NULL, so these two, which end the sort order, count as one value. */
+    /**
+     * Returns the range of FROM or UP_TO. Inside an array MISSING becomes NULL, so these two, which end the sort order,
+     * count as one value.
+     */
     private Ranges acrossTypes(Value value) {
         boolean isLast = Truth.isAbsent(value);
         Span.Bound bound = new Span.Bound(isLast ? Value.NULL : value, true);
@@ -146,8 +153,8 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
     }
 
     /**
-     * A bound that compares with nothing makes its half MISSING or NULL, and then the other half alone can only say
-     * FALSE.
+     * Returns the ranges of BETWEEN or NOT BETWEEN. A NULL or MISSING bound makes its comparison unknown, so BETWEEN
+     * can then only be FALSE, by the other bound.
      */
     private Ranges between(Value low, Value high) {
         if (kind == Kind.BETWEEN) {
@@ -167,7 +174,7 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
                 ? LikePattern.compile(text, mark.codePointAt(0), false)
                 : null;
         if (compiled == null) {
-            // Not a pattern: whoever reads the first text will say so.
+            // The pattern is invalid. The filter reports that when it tests the first string.
             return Ranges.above(Value.of(""), true).inexact();
         }
         LikePattern.Beginning beginning = compiled.beginning();

@@ -7,10 +7,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** An answer of a join as observers get it: known by the ids of its documents, whatever of them it shows. */
+/** A row of a join as observers receive it. The ids of its documents identify it, whichever fields it shows. */
 record IdentifiedRow(ResultRow row, Value.Struct identity) implements ResultRow {
 
-    /** What the row answers as {@code _id} itself stays. */
+    /** Returns the row with its composite {@code _id}, unless the row has an {@code _id} of its own. */
     @Override
     public Value.Struct value() {
         Value.Struct value = row.value();

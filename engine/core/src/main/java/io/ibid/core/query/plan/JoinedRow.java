@@ -8,14 +8,14 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of a join side by side as an answer, each under its alias; decoded only when a caller asks for the
+ * The documents of a join as one result row, each under its alias. They are decoded only when a caller asks for the
  * value.
  */
 final class JoinedRow implements ResultRow {
     private final String[] aliases;
     private final @Nullable Row[] documents;
 
-    /** @param aliases in the order in which they are written */
+    /** @param aliases in the order in which the row's JSON lists them */
     JoinedRow(String[] aliases, @Nullable Row[] documents) {
         this.aliases = aliases;
         this.documents = documents;
@@ -71,7 +71,7 @@ final class JoinedRow implements ResultRow {
         return bytes;
     }
 
-    /** It is made of several. */
+    /** Returns null, because the row consists of several documents. */
     @Override
     public @Nullable Row document() {
         return null;

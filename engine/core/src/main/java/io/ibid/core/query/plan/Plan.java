@@ -10,20 +10,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a statement gets its rows: a tree of operators, each fed by the one below it. Immutable; {@code Cursors} runs it.
- * Each operator moves the scope to its next row, so a pipeline that neither sorts nor groups keeps nothing.
+ * A tree of operators that produces a statement's rows; each operator is fed by the one below it. Immutable, and run by
+ * {@code Cursors}. Each operator moves the scope to its next row, so a pipeline that neither sorts nor groups keeps no
+ * rows.
  */
 public sealed interface Plan {
 
     /**
-     * The documents of the collection of FROM term number {@code index} whose ids lie in some spans, in the order of
-     * the ids or backwards.
+     * The documents of FROM term number {@code index} whose ids lie in some spans, in id order or its reverse.
      *
-     * @param documents roughly how many that are; NaN when nobody had to know
+     * @param documents their estimated number; NaN if no estimate was needed
      */
     record Scan(Term term, int index, List<Span> ids, boolean reverse, double documents) implements Plan {
 
-        /** All documents. */
+        /** Creates a scan of all documents. */
         public Scan(Term term, int index) {
             this(term, index, ALL_IDS, false, Double.NaN);
         }
@@ -38,15 +38,15 @@ public sealed interface Plan {
     /** All rows of a system collection. */
     record SystemScan(Term term, int index) implements Plan {}
 
-    /** The documents of known ids. */
+    /** The documents with the given ids. */
     record IdScan(Term term, int index, Ids ids) implements Plan {}
 
     /**
-     * The documents that some spans of an index lead to.
+     * The documents that have entries in some spans of an index.
      *
-     * @param covering what is read of the entries when that is enough; null when documents are read
-     * @param once documents are changed while they are read, and none may come a second time
-     * @param entries roughly how many entries the spans have; NaN when nobody had to know
+     * @param covering the parts of the entries that are read, if they suffice; null if the documents are fetched
+     * @param once whether documents change during the scan, so that duplicates must be filtered out
+     * @param entries the estimated number of entries in the spans; NaN if no estimate was needed
      */
     record IndexScan(
             Term term,
@@ -60,11 +60,11 @@ public sealed interface Plan {
             implements Plan {}
 
     /**
-     * In which order the entries of an index come.
+     * The order in which the entries of an index are returned.
      *
-     * @param reverse from its end
-     * @param stable entries with the same keys come in the order of their ids all the same
-     * @param merged by the keys from this number on, whatever span they lie in; 0: one span after the other
+     * @param reverse whether the index is read backwards
+     * @param stable whether entries with equal keys come by ascending id, even in reverse
+     * @param merged the number of the first key by which the spans are merged; 0 to read one span after the other
      */
     record EntryOrder(boolean reverse, boolean stable, int merged) {
 
@@ -72,32 +72,35 @@ public sealed interface Plan {
         public static final EntryOrder REVERSE = new EntryOrder(true, false, 0);
     }
 
-    /** The documents that at least one of the scans gives, each once. */
+    /** The documents that at least one of the scans returns, each once. */
     record UnionScan(Term term, int index, List<Plan> scans) implements Plan {}
 
-    /** The documents that all scans give: the last one's, if the others have the id too; roughly so many. */
+    /**
+     * The documents that all scans return: those of the last scan whose ids the others have too. {@code rows} is an
+     * estimate.
+     */
     record IntersectScan(Term term, int index, List<IndexScan> scans, double rows) implements Plan {}
 
-    /** What is read of index entries: the keys of those numbers, and the id. */
+    /** The parts of an index entry that are read: the keys with these numbers, and the id if {@code id} is true. */
     record Covering(List<Integer> keys, boolean id) {}
 
     /** Where the spans of an index scan come from. */
     sealed interface Spans {
 
-        /** Known when the plan was made. */
+        /** The spans were known when the plan was made. */
         record Known(List<Span> spans) implements Spans {}
 
-        /** Made anew for each row of the FROM terms before. */
+        /** The spans are computed again for each row of the earlier FROM terms. */
         record Sought(List<Restriction> conditions, Directives directives) implements Spans {}
     }
 
     /**
-     * For each row of the input the rows that the inner plan gives while that row is at hand.
+     * A nested loop join: for each input row, the rows that the inner plan returns for it.
      *
      * @param index the number of the FROM term that the inner plan reads
-     * @param outer whether an input row without any continues alone
-     * @param gate a condition on the input row without which there are none; null: none
-     * @param on the condition as written
+     * @param outer whether an input row without a match is returned by itself
+     * @param gate a condition that an input row must meet to have any match, or null
+     * @param on the whole ON condition
      */
     record Join(
             Plan input,
@@ -107,28 +110,28 @@ public sealed interface Plan {
             @Nullable Compiled gate,
             Expression on) implements Plan {}
 
-    /** The number of documents, as the value of all {@code COUNT(*)} of a statement that asks for nothing else. */
+    /** The number of documents, as the value of every {@code COUNT(*)} in a statement that computes nothing else. */
     record CountScan(Term term, int aggregates) implements Plan {}
 
     /** The documents that a mutation touched, for RETURNING. */
     record Given(int index) implements Plan {}
 
-    /** Rows for which the condition is TRUE; the share is that of all rows, roughly. */
+    /** The rows for which the condition is TRUE. {@code share} is their estimated share of the input. */
     record Filter(Plan input, Compiled condition, double share) implements Plan {}
 
-    /** One row per group; without keys exactly one. */
+    /** One row per group. Without keys there is exactly one group. */
     record Group(Plan input, List<Compiled> keys, List<Aggregation> aggregations) implements Plan {}
 
-    /** Makes the row that is answered. */
+    /** Computes the result row. */
     record Project(Plan input, Projector projector) implements Plan {}
 
-    /** Rows that were answered already are left out. */
+    /** Omits duplicate result rows. */
     record Distinct(Plan input) implements Plan {}
 
     /**
-     * Sorts, keeping only as many rows as the bounds will let through.
+     * Sorts, and keeps only as many rows as the bounds will let through.
      *
-     * @param presorted by how many of the first keys the rows are sorted already
+     * @param presorted the number of leading keys by which the rows are already sorted
      */
     record Sort(Plan input, List<SortKey> keys, Bounds bounds, int presorted) implements Plan {}
 
@@ -141,7 +144,7 @@ public sealed interface Plan {
 
     record SortKey(Compiled key, boolean descending) {}
 
-    /** LIMIT and OFFSET as written; null when they are not. */
+    /** LIMIT and OFFSET, each of which is null if the statement lacks it. */
     record Bounds(@Nullable Compiled limit, @Nullable Compiled offset) {
         public boolean areOpen() {
             return limit == null && offset == null;
@@ -151,7 +154,7 @@ public sealed interface Plan {
     /** Where the ids of an id scan come from. Values that cannot be ids match nothing. */
     sealed interface Ids {
 
-        /** The ids that a test asks for, null when it is no such test. */
+        /** Returns the ids that a test selects, or null if it is not an equality or a list on {@code _id}. */
         static @Nullable Ids of(FieldTest test, UnaryOperator<Compiled> operand) {
             if (!test.path().equals(Term.ID)) {
                 return null;
@@ -170,13 +173,13 @@ public sealed interface Plan {
         /** {@code _id IN (a, b)}. */
         record Several(List<Compiled> values) implements Ids {}
 
-        /** {@code _id IN array}; what is no array matches nothing. */
+        /** {@code _id IN array}. A value that is not an array matches nothing. */
         record Elements(Compiled array) implements Ids {}
 
         /** {@code USE IDS a, b}, which warns about values that cannot be ids. */
         record Hinted(List<Compiled> values) implements Ids {}
 
-        /** {@code USE IDS LIST array}, which refuses what is no array. */
+        /** {@code USE IDS LIST array}, which rejects a value that is not an array. */
         record HintedList(Compiled array) implements Ids {}
     }
 }

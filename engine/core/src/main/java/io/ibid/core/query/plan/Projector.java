@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the answer out of the row at hand. */
+/** Computes the result row from the scope's current row. */
 public sealed interface Projector {
 
     ResultRow project(Scope scope);
@@ -25,7 +25,10 @@ public sealed interface Projector {
         }
     }
 
-    /** {@code *} in a join: all documents side by side; numbers of the terms in the order in which they are written. */
+    /**
+     * {@code *} in a join: all documents, each under its alias. The aliases are sorted, and {@code terms} has the
+     * number of each one's term.
+     */
     record Together(String[] aliases, int[] terms) implements Projector {
 
         public static Together of(List<String> aliases) {
@@ -45,7 +48,7 @@ public sealed interface Projector {
         }
     }
 
-    /** Another projector's answers of a join, with their composite {@code _id}. */
+    /** Adds the composite {@code _id} to the rows that another projector computes for a join. */
     record Identified(Projector projector, List<String> aliases) implements Projector {
         @Override
         public ResultRow project(Scope scope) {
@@ -61,13 +64,16 @@ public sealed interface Projector {
     }
 
     /**
-     * A list of columns; of equal names the last one wins.
+     * A list of columns. Of equal names, the last one wins.
      *
-     * @param names of all columns, sorted as these are; null when there are others than named ones, or two of one name
+     * @param names the names of all columns, in their order; null if there is a wildcard or a duplicate name
      */
     record Columns(List<Column> columns, String @Nullable [] names) implements Projector {
 
-        /** Rows are built in the order of their names, so columns that are all named are sorted here, once. */
+        /**
+         * Creates the projector. If all columns are named, they are sorted once here, because rows are built in the
+         * order of their names.
+         */
         public static Columns of(List<Column> columns) {
             if (!columns.stream().allMatch(column -> column instanceof Named)) {
                 return new Columns(columns, null);
@@ -87,7 +93,7 @@ public sealed interface Projector {
             return new ComputedRow(names == null ? struct(scope) : struct(names, scope));
         }
 
-        /** Rows in which nothing is missing share the names. */
+        /** Builds a row. All rows without a MISSING column share one array of names. */
         private Value.Struct struct(String[] shared, Scope scope) {
             Value[] values = new Value[shared.length];
             boolean whole = true;
@@ -116,12 +122,12 @@ public sealed interface Projector {
         }
     }
 
-    /** What adds fields to an answer. */
+    /** A part of a projection that adds fields to a result row. */
     sealed interface Column {
         void put(Value.Struct.Builder row, Scope scope);
     }
 
-    /** One named value. MISSING is not there, and does not take away an earlier column of the name either. */
+    /** One named value. A MISSING value is omitted, and does not remove an earlier column of the same name. */
     record Named(String name, Compiled value) implements Column {
         @Override
         public void put(Value.Struct.Builder row, Scope scope) {

@@ -9,15 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of values as ranges of the total order: sorted, none empty, no two that overlap or touch. Immutable.
+ * A set of values as ranges of the total order. The ranges are sorted and not empty, and neither overlap nor touch.
+ * Immutable.
  *
- * @param exact whether a condition holds for just these values; else for some of them
+ * @param exact whether the condition holds for exactly these values, as opposed to only some of them
  */
 public record Ranges(List<Range> list, boolean exact) {
     static final Ranges ALL = new Ranges(List.of(new Range(null, null)), true);
     static final Ranges NONE = new Ranges(List.of(), true);
 
-    /** Neighbouring values; a bound that is null is the end of the order. */
+    /** A contiguous range of values. A null bound is open. */
     public record Range(Span.@Nullable Bound low, Span.@Nullable Bound high) {
         boolean isPoint() {
             return low != null
@@ -46,7 +47,7 @@ public record Ranges(List<Range> list, boolean exact) {
         return range.isEmpty() ? NONE : new Ranges(List.of(range), true);
     }
 
-    /** Each value once; the list may be in any order. */
+    /** Returns the set of these values, which may be in any order and have duplicates. */
     static Ranges points(List<Value> values) {
         List<Value> sorted = new ArrayList<>(values);
         sorted.sort(ValueOrder.TOTAL);
@@ -62,12 +63,12 @@ public record Ranges(List<Range> list, boolean exact) {
         return new Ranges(points, true);
     }
 
-    /** The values of the kind of that value which are less than it. */
+    /** Returns the values of the same type as the given one that are less than it. */
     static Ranges below(Value value, boolean included) {
         return of(Kind.of(value).low(), new Span.Bound(value, included));
     }
 
-    /** The values of the kind of that value which are greater than it. */
+    /** Returns the values of the same type as the given one that are greater than it. */
     static Ranges above(Value value, boolean included) {
         return of(new Span.Bound(value, included), Kind.of(value).high());
     }
@@ -80,7 +81,7 @@ public record Ranges(List<Range> list, boolean exact) {
         return list.stream().allMatch(Range::isPoint);
     }
 
-    /** Whether MISSING is one of the values. */
+    /** Returns whether MISSING is one of the values. */
     public boolean includeMissing() {
         if (list.isEmpty()) {
             return false;
@@ -93,7 +94,9 @@ public record Ranges(List<Range> list, boolean exact) {
         return exact ? new Ranges(list, false) : this;
     }
 
-    /** These ranges when they are few enough, else the one that holds them all. */
+    /**
+     * Returns these ranges if there are at most {@code count}, and otherwise one inexact range that covers them all.
+     */
     public Ranges atMost(int count) {
         return list.size() <= Math.max(1, count)
                 ? this
@@ -101,7 +104,7 @@ public record Ranges(List<Range> list, boolean exact) {
     }
 
     /**
-     * What all of one or more sets have in common. By halves, so that many small sets are not compared with one that
+     * Intersects one or more sets. It works by halves, so that many small sets are not each compared with one that
      * grows.
      */
     public static Ranges intersection(List<Ranges> sets) {
@@ -137,7 +140,7 @@ public record Ranges(List<Range> list, boolean exact) {
         return union(List.of(this, other));
     }
 
-    /** All at once, because statements are generated with thousands of them. */
+    /** Unites all sets at once, because generated statements may have thousands of them. */
     static Ranges union(List<Ranges> sets) {
         List<Range> all = new ArrayList<>();
         boolean exact = true;
@@ -158,7 +161,7 @@ public record Ranges(List<Range> list, boolean exact) {
         return new Ranges(united, exact);
     }
 
-    /** Whether no value lies between the end of one range and the beginning of the next. */
+    /** Returns whether no value lies between the end of one range and the beginning of the next. */
     private static boolean touch(Span.@Nullable Bound high, Span.@Nullable Bound low) {
         if (high == null || low == null) {
             return true;
@@ -183,12 +186,12 @@ public record Ranges(List<Range> list, boolean exact) {
         return order != 0 ? order : Boolean.compare(a.included(), b.included());
     }
 
-    /** Whether a bound only keeps the values to one kind. */
+    /** Returns whether a bound merely restricts the values to one type. */
     public static boolean isEndOfKind(Span.Bound bound) {
         return Kind.ALL.stream().anyMatch(kind -> bound.equals(kind.low) || bound.equals(kind.high));
     }
 
-    /** Where the values begin and end that compare with each other. NaN is the least number. */
+    /** The range of the values of one type, which are comparable with each other. NaN is the least number. */
     private record Kind(Span.Bound low, Span.Bound high) {
         private static final Kind BOOLEAN = new Kind(Value.FALSE, Value.TRUE, true);
         private static final Kind NUMBER = new Kind(Value.of(Double.NaN), Value.of(Double.POSITIVE_INFINITY), true);

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A condition as far as indexes can serve it: tests of single fields of one FROM term under AND and OR. */
+/** The part of a condition that indexes can serve: tests of single fields of one FROM term, combined by AND and OR. */
 public sealed interface Restriction {
 
-    /** {@link #share} of a condition that is not looked into. */
+    /** The assumed {@link #share} of a condition that is not analyzed. */
     double OPAQUE_SHARE = 0.5;
 
     record Test(FieldTest test) implements Restriction {}
@@ -19,14 +19,14 @@ public sealed interface Restriction {
 
     record Any(List<Restriction> parts) implements Restriction {}
 
-    /** What no index can say anything about. */
+    /** A condition that no index can serve. */
     record Opaque() implements Restriction {
         public static final Restriction INSTANCE = new Opaque();
     }
 
     /**
-     * The values of the field without which the condition cannot be TRUE; null when any value will do. They are exact
-     * when the condition is TRUE for just these values, whatever the other fields are.
+     * Returns the values of the field for which the condition can be TRUE, or null if the field is unrestricted. The
+     * ranges are exact if the condition is TRUE for exactly these values, whatever the other fields are.
      */
     default @Nullable Ranges ranges(Path path, Scope scope, int inListMax) {
         switch (this) {
@@ -64,7 +64,7 @@ public sealed interface Restriction {
         }
     }
 
-    /** Whether {@link #ranges} may give any, which it does whenever this is true. */
+    /** Returns whether the condition restricts the field, so that {@link #ranges} is not null. */
     default boolean restricts(Path path) {
         return switch (this) {
             case Test(FieldTest test) -> test.path().equals(path);
@@ -74,7 +74,7 @@ public sealed interface Restriction {
         };
     }
 
-    /** The share of documents that meet it, roughly, as long as nothing is known of them. */
+    /** Estimates the share of documents that meet the condition, without any knowledge of the documents. */
     default double share() {
         return switch (this) {
             case Test(FieldTest test) -> test.kind().share();
@@ -96,7 +96,7 @@ public sealed interface Restriction {
         };
     }
 
-    /** Shows all tests in it. */
+    /** Visits all tests in the condition. */
     default void forEachTest(Consumer<FieldTest> visitor) {
         switch (this) {
             case Test(FieldTest test) -> visitor.accept(test);

@@ -16,13 +16,13 @@ public enum StatementKind {
     EXECUTE_FUNCTION(Needs.PROCEDURES),
     /** Shows the plan of another statement. */
     EXPLAIN(Needs.SOURCE),
-    /** A SELECT that also answers what its execution took. */
+    /** A SELECT that also returns its profile. */
     PROFILE(Needs.SOURCE),
-    /** A mutation that also answers what its execution took. */
+    /** A mutation that also returns its profile. */
     PROFILED_MUTATION(Needs.TARGET),
-    /** Says which indexes would help another statement. */
+    /** Suggests indexes that would help another statement. */
     ADVISE(Needs.SOURCE),
-    /** Creates them as well. */
+    /** Suggests indexes for another statement, and creates them. */
     ADVISE_AND_PROVISION(Needs.ADVISED_SCHEMA);
 
     private final Needs needs;
@@ -31,7 +31,7 @@ public enum StatementKind {
         this.needs = needs;
     }
 
-    /** What a command does, whether or not it makes sense. */
+    /** Returns the kind of a command, even of one that is semantically invalid. */
     public static StatementKind of(Command command) {
         return switch (command) {
             case Command.Select select -> SELECT;
@@ -52,7 +52,7 @@ public enum StatementKind {
         };
     }
 
-    /** What the same statement is when it also answers its profile. */
+    /** Returns the kind of the same statement when it also returns its profile. */
     public StatementKind profiled() {
         return switch (this) {
             case SELECT -> PROFILE;
@@ -61,22 +61,22 @@ public enum StatementKind {
         };
     }
 
-    /** What {@code Statement.execute} has to be called with. */
+    /** Returns what {@code Statement.execute} must be called with. */
     public Needs needs() {
         return needs;
     }
 
-    /** Whether the statement changes documents and so needs the write lock. */
+    /** Returns whether the statement changes documents, and so needs the write lock. */
     public boolean isMutation() {
         return needs == Needs.TARGET;
     }
 
-    /** How messages call it. */
+    /** Returns the kind's name in messages. */
     public String text() {
         return this == PROFILED_MUTATION ? "PROFILE" : name().replace('_', ' ');
     }
 
-    /** {@code queryType} of the HTTP answer. */
+    /** Returns the {@code queryType} of the HTTP response. */
     public String queryType() {
         return switch (this) {
             case SELECT, SHOW, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE, ADVISE_AND_PROVISION, EXECUTE_FUNCTION ->
@@ -85,7 +85,7 @@ public enum StatementKind {
         };
     }
 
-    /** The surroundings that a kind of statement works on. */
+    /** The part of a database that a kind of statement works on. */
     public enum Needs {
         SOURCE,
         TARGET,

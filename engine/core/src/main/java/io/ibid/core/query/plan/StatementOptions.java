@@ -4,14 +4,14 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 
 /**
- * The settings that a statement is bound with; together with the text they are the key under which it can be cached.
+ * The settings that a statement is bound with. Together with its text, they are the key under which it can be cached.
  *
- * @param strict writes are typed strictly ({@code dql_strict_mode})
- * @param selectStrict reads are typed strictly; follows {@code strict} when {@code dql_select_strict_mode} is null
- * @param objectDefault {@code dql_object_default}; has an effect only when {@code strict} is on and
- *     {@code selectStrict} is off
- * @param restrictSubscriptions subscriptions may not have LIMIT or ORDER BY
- * @param directives what every statement is planned with unless it says otherwise ({@code dql_default_directives})
+ * @param strict whether writes use strict mode ({@code dql_strict_mode})
+ * @param selectStrict whether reads use strict mode; equals {@code strict} if {@code dql_select_strict_mode} is null
+ * @param objectDefault {@code dql_object_default}; has an effect only if {@code strict} is on and {@code selectStrict}
+ *     is off
+ * @param restrictSubscriptions whether LIMIT and ORDER BY are rejected in subscriptions
+ * @param directives the defaults that a statement's own directives override ({@code dql_default_directives})
  */
 public record StatementOptions(
         boolean strict,
@@ -20,10 +20,10 @@ public record StatementOptions(
         boolean restrictSubscriptions,
         Value.Struct directives) {
 
-    /** Strict mode off, as version 5 has it. */
+    /** Strict mode off, as in version 5. */
     public static final StatementOptions FLEXIBLE = new StatementOptions(false);
 
-    /** Strict mode on, as the HTTP endpoint of version 4 has it. */
+    /** Strict mode on, as at the HTTP endpoint of version 4. */
     public static final StatementOptions STRICT = new StatementOptions(true);
 
     public StatementOptions(boolean strict) {

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * One collection of a statement.
  *
- * @param at where its name stands
- * @param collection the name without namespace
- * @param system whether it is of the {@code system:} namespace
- * @param alias what the statement calls it; the collection's name unless another is given
+ * @param at the offset of its name in the statement
+ * @param collection the name without the namespace
+ * @param system whether it is in the {@code system:} namespace
+ * @param alias its name within the statement, which defaults to the collection's name
  * @param typing how its rows are read
  */
 public record Term(int at, String collection, boolean system, String alias, Typing typing, List<Command.Hint> hints) {
 
-    /** Where the id of a document stands. */
+    /** The path of a document's id. */
     public static final Path ID = Path.of("_id");
 
     /** The one-row collection that a SELECT without FROM reads. */
     public static final String DUAL = "dual";
 
-    /** What the list of collections was called before there were namespaces. */
+    /** The name of {@code system:collections} from before there were namespaces. */
     private static final String OLD_COLLECTIONS = "__collections";
 
     public static Term of(Command.FromTerm term, String text, StatementOptions options) {
@@ -45,12 +45,12 @@ public record Term(int at, String collection, boolean system, String alias, Typi
                 term.hints());
     }
 
-    /** The term of a SELECT that has no FROM. */
+    /** Returns the term of a SELECT that has no FROM. */
     public static Term dual() {
         return new Term(0, DUAL, true, DUAL, Typing.FLEXIBLE, List.of());
     }
 
-    /** How a mutation of this collection types what it writes. */
+    /** Returns the typing with which a mutation of this collection writes. */
     public static Typing writeTyping(Typing read, StatementOptions options) {
         boolean maps = !options.strict() || (!options.selectStrict() && options.objectDefault() == FieldType.MAP);
         return new Typing(read.declared(), options.strict(), maps ? FieldType.MAP : FieldType.REGISTER);
@@ -92,12 +92,12 @@ public record Term(int at, String collection, boolean system, String alias, Typi
         }
     }
 
-    /** The plain name with its namespace where it has one. */
+    /** Returns the unquoted name, with its namespace if it is a system collection. */
     public String qualifiedName() {
         return system ? "system:" + collection : collection;
     }
 
-    /** The name that this alias hides, null when it hides none. */
+    /** Returns the collection's name if the alias hides it, and otherwise null. */
     @Nullable
     public String hiddenName() {
         return alias.equals(collection) ? null : collection;

@@ -1,11 +1,11 @@
 /**
- * Plans as data: a tree of operators, and what they are made of.
+ * Plans as data: a tree of operators, and their parts.
  *
- * <p>{@link io.ibid.core.query.plan.Plan} says how rows are found and what becomes of them. A
- * {@link io.ibid.core.query.plan.Restriction} is what a condition says of single fields, so far as an index could serve
- * it. Everything here is immutable and depends on the text and the options of a statement alone.
+ * <p>A {@link io.ibid.core.query.plan.Plan} states how rows are found and processed. A
+ * {@link io.ibid.core.query.plan.Restriction} is the part of a condition that restricts single fields, and that an
+ * index could serve. All classes here are immutable, and depend only on the text and the options of a statement.
  *
- * <p>{@code access} and {@code preparation} make plans, {@code cursor} runs them, {@code explain} shows them.
+ * <p>{@code access} and {@code preparation} create plans, {@code cursor} runs them, and {@code explain} describes them.
  */
 @NullMarked
 package io.ibid.core.query.plan;

@@ -22,10 +22,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives names their meaning. The head of a path is, in this order, a variable of a loop around it, an alias of FROM, in
- * ORDER BY an alias of the projection, else a field; so the same text may mean different things in two statements, and
- * after this class nobody looks at names again. It also refuses what is misplaced: aggregates where there is no group,
- * fields where there is no row, unknown functions.
+ * Resolves names. The head of a path is, in this order, a variable of an enclosing loop, an alias of FROM, in ORDER BY
+ * an alias of the projection, or else a field. So the same text may mean different things in two statements, and no
+ * later stage resolves names again. The binder also rejects aggregates where there is no group, fields where there is
+ * no row, and unknown functions.
  */
 public final class Binder {
     private final String text;
@@ -33,18 +33,19 @@ public final class Binder {
     private final Warnings warnings;
     private final Map<String, String> arrayWarnings;
     private final List<String> loopVariables = new ArrayList<>();
-    /** How many of the terms the expression at hand can speak of. */
+    /** The number of leading terms that the current expression may refer to. */
     private int joined;
 
     private Map<String, Expression> projectionAliases = new LinkedHashMap<>();
-    /** What the expression at hand belongs to, when there is no row for it. */
+    /** The clause of the current expression, if that clause has no row; otherwise null. */
     private @Nullable String constantPlace;
 
     private @Nullable String aggregateFreePlace;
     private boolean literalKeys;
 
     /**
-     * @param arrayWarnings collects the parameters that are probably not meant to be arrays, each with its warning
+     * @param arrayWarnings collects the parameters for which an array argument is probably a mistake, each with its
+     *     warning
      */
     Binder(String text, List<Term> terms, Warnings warnings, Map<String, String> arrayWarnings) {
         this.text = text;
@@ -60,7 +61,7 @@ public final class Binder {
         return bind(expression);
     }
 
-    /** Binds the condition under which the rows of a term are joined to those of the terms before it. */
+    /** Binds the ON condition of a term, which may refer only to that term and the earlier ones. */
     Expression bindJoin(Expression condition, int term) {
         joined = term + 1;
         Expression bound = bind(condition, "ON");
@@ -68,7 +69,7 @@ public final class Binder {
         return bound;
     }
 
-    /** Binds an expression in which aggregates may stand. */
+    /** Binds an expression that may contain aggregates. */
     public Expression bindAggregating(Expression expression) {
         aggregateFreePlace = null;
         return bind(expression);
@@ -82,7 +83,7 @@ public final class Binder {
         return bound;
     }
 
-    /** Binds an expression that has no row. */
+    /** Binds an expression of a clause that has no row. */
     Expression bindConstant(Expression expression, String place) {
         constantPlace = place;
         Expression bound = bind(expression, place);
@@ -150,7 +151,7 @@ public final class Binder {
         List<String> names = written.names();
         String head = names.getFirst();
         int at = written.at();
-        // Index and variable stand side by side, so the position in the list is the slot.
+        // Each loop adds its variable and then its index to the list, so a position in the list is a slot.
         int slot = loopVariables.lastIndexOf(head);
         if (slot >= 0) {
             return members(new Expression.Variable(at, slot, head), names);
@@ -185,7 +186,7 @@ public final class Binder {
         return terms.size() == 1 ? new Expression.Field(at, 0, new Path(names)) : unqualified(at, names);
     }
 
-    /** A field of any of several rows; {@code _id} is that of the joined row, made of theirs. */
+    /** Binds a field without an alias in a join. An unqualified {@code _id} is the composite id of the joined row. */
     private Expression unqualified(int at, List<String> names) {
         if (!names.getFirst().equals("_id")) {
             return new Expression.Unqualified(at, joined, new Path(names));
@@ -233,7 +234,7 @@ public final class Binder {
 
     private Expression insideLoop(Expression.Loop loop, Expression inner) {
         loopVariables.add(loop.variable());
-        // An index that is not named still has its slot; no name is this one.
+        // An unnamed index still has its slot, under a name that no variable can have.
         loopVariables.add(loop.index() == null ? "\0" : loop.index());
         Expression bound = bind(inner);
         loopVariables.removeLast();
@@ -268,7 +269,7 @@ public final class Binder {
             throw error(QUERY_INVALID, message, call.at());
         }
         requireCount(call, function.name(), function.argumentsMin(), function.argumentsMax());
-        // Named as it is known, so that GROUP BY upper(a) is the key of SELECT UPPER(a).
+        // The call gets the function's canonical name, so that GROUP BY upper(a) is the key of SELECT UPPER(a).
         return Trees.mapChildren(new Expression.Call(call.at(), function.name(), arguments), this::bind);
     }
 
@@ -344,7 +345,9 @@ public final class Binder {
                 && value.equals(Value.of("number"));
     }
 
-    /** A number per kind of values that compare with each other; 0 for those that compare with none. */
+    /**
+     * Returns one number for each type of comparable values, and 0 for NULL and MISSING, which compare with nothing.
+     */
     private static int kindOf(Value value) {
         return switch (value) {
             case Value.Bool bool -> 1;

@@ -17,7 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads directives: the JSON of a directive comment, of USE DIRECTIVES or of the settings. What is read last counts.
+ * Reads directives from the JSON of a directive comment, of USE DIRECTIVES or of the settings. A later one overrides an
+ * earlier one.
  */
 public final class DirectiveReader {
     private static final List<String> NAMES = List.of(
@@ -37,7 +38,7 @@ public final class DirectiveReader {
     private Directives read = Directives.NONE;
     private int at;
 
-    /** @param term whose directives are asked for; null for a statement without one */
+    /** @param term the term whose directives are read; null for a statement without one */
     private DirectiveReader(String text, Warnings warnings, @Nullable Term term) {
         this.text = text;
         this.warnings = warnings;
@@ -45,10 +46,10 @@ public final class DirectiveReader {
     }
 
     /**
-     * The directives of one term: what is nearer to it overrides what is further away. From afar: the settings, the
-     * comment at the head of the statement, what that says of the collection, USE DIRECTIVES, USE INDEX.
+     * Returns the directives of one term. Each source in this list overrides the previous ones: the settings, the
+     * comment at the head of the statement, that comment's entry for the collection, USE DIRECTIVES, USE INDEX.
      *
-     * @throws QueryException when one is no JSON object or of a wrong type
+     * @throws QueryException if a source is not a JSON object, or a directive has the wrong type
      */
     static Directives read(Preparation preparation, Command.@Nullable Directive comment, @Nullable Term term) {
         List<Command.Hint> hints = term == null ? List.of() : term.hints();
@@ -72,10 +73,10 @@ public final class DirectiveReader {
     }
 
     /**
-     * Refuses directives that no statement could be planned with. Unknown ones are none of them.
+     * Rejects directives that would fail every statement. Unknown directives only give warnings.
      *
-     * @return a warning for each unknown one
-     * @throws QueryException {@code query/evaluation} naming the one whose value is of a wrong type
+     * @return a warning for each unknown directive
+     * @throws QueryException {@code query/evaluation}, naming the directive whose value has the wrong type
      */
     public static List<Warning> check(Value.Struct directives) {
         Warnings warnings = new Warnings();
@@ -102,7 +103,7 @@ public final class DirectiveReader {
         read(struct);
     }
 
-    /** Those for the collection come after the general ones, wherever they stand. */
+    /** Reads the general directives first, and then those for the collection, whatever their order in the object. */
     private void read(Value.Struct struct) {
         for (int i = 0; i < struct.size(); i++) {
             if (!isCollection(struct, i)) {

@@ -22,15 +22,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The FROM clause of one SELECT: its terms in the order in which rows of them are looked for. That is the order in
- * which they are written, but that a RIGHT JOIN is a LEFT JOIN with its sides changed. Each condition is asked as early
- * as its rows are there: an inner join's ON and WHERE are one, but of an outer join ON chooses partners and WHERE
- * chooses rows.
+ * The FROM clause of one SELECT, with its terms in join order. That is the written order, except that a RIGHT JOIN
+ * becomes a LEFT JOIN with its sides swapped. Each condition is evaluated as soon as its rows are available. For an
+ * inner join, ON and WHERE are equivalent. For an outer join, ON selects the matches and WHERE filters the joined rows.
  */
 final class FromClause {
     private final Preparation preparation;
     private final List<Term> terms = new ArrayList<>();
-    /** How the term after the first one, after the second one and so on is joined. */
+    /** The join of each term after the first. */
     private final List<Step> steps = new ArrayList<>();
 
     private final List<Directives> directives = new ArrayList<>();
@@ -76,12 +75,12 @@ final class FromClause {
         return terms;
     }
 
-    /** By number of the term. */
+    /** Returns the aliases, by the number of the term. */
     List<String> aliases() {
         return terms.stream().map(Term::alias).toList();
     }
 
-    /** Where each bound condition is asked. */
+    /** Assigns each bound condition to the point at which it is evaluated. */
     final class Conditions {
         private final Binder binder;
         private final List<Expression> joining = new ArrayList<>();
@@ -89,7 +88,7 @@ final class FromClause {
         private final List<List<Expression>> gates = new ArrayList<>();
         private final List<List<Expression>> after = new ArrayList<>();
 
-        /** @param where bound; null: none */
+        /** @param where the bound WHERE condition, or null */
         Conditions(Binder binder, @Nullable Expression where) {
             this.binder = binder;
             for (int i = 0; i < terms.size(); i++) {
@@ -117,7 +116,7 @@ final class FromClause {
             (term > 0 && steps.get(term - 1).outer ? after : own).get(term).add(part);
         }
 
-        /** How the rows of the first term are found. */
+        /** Returns how the rows of the first term are found. */
         Access firstAccess() {
             return access(0);
         }
@@ -128,7 +127,10 @@ final class FromClause {
                     .access(terms.get(term), term, own.get(term), number -> number < term, directives.get(term));
         }
 
-        /** How the others are, when the statement reads that of each term beyond the conditions. */
+        /**
+         * Returns the joins of the other terms, given the fields that the statement reads of each term beyond its
+         * conditions.
+         */
         List<Joined> joins(List<FieldUse> uses) {
             List<Joined> joins = new ArrayList<>();
             for (int term = 1; term < terms.size(); term++) {
@@ -165,7 +167,7 @@ final class FromClause {
             return conditions;
         }
 
-        /** What is read of a term, the conditions that its rows are found by not counted. */
+        /** Returns the fields that are read of a term, not counting the conditions by which its rows are found. */
         FieldUse use(int term, FieldUse read) {
             List<Expression> elsewhere = new ArrayList<>();
             for (int i = 0; i < terms.size(); i++) {
@@ -192,13 +194,13 @@ final class FromClause {
         };
     }
 
-    /** The number of the last term that the expression reads; 0 when it reads none. */
+    /** Returns the number of the last term that the expression reads, or 0 if it reads none. */
     private static int lastTerm(Expression expression) {
         SortedSet<Integer> read = termsOf(expression);
         return read.isEmpty() ? 0 : read.last();
     }
 
-    /** The numbers of the terms that the expression reads. */
+    /** Returns the numbers of the terms that the expression reads. */
     private static SortedSet<Integer> termsOf(Expression expression) {
         SortedSet<Integer> read = new TreeSet<>();
         Trees.any(expression, node -> {

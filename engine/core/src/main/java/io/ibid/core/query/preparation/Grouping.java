@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The keys and aggregates of a grouped SELECT. Above a group there are no rows any more, so every expression there is
- * rewritten: what is written like a key becomes that key, an aggregate becomes its value, and if a field is left over
- * the statement makes no sense.
+ * The keys and aggregates of a grouped SELECT. Documents are not available above a grouping, so every expression there
+ * is rewritten: an expression that equals a key becomes that key, and an aggregate becomes its value. If a field
+ * remains, the statement is invalid.
  */
 public final class Grouping {
     private final String text;
@@ -29,7 +29,7 @@ public final class Grouping {
     private final List<Plan.Aggregation> aggregations = new ArrayList<>();
     private final Map<String, Integer> aggregationsByPrint = new LinkedHashMap<>();
 
-    /** @param aliases by number of the FROM term */
+    /** @param aliases the aliases of the FROM terms, by number */
     Grouping(String text, Compiler compiler, List<String> aliases, List<Expression> boundKeys) {
         this.text = text;
         this.compiler = compiler;
@@ -41,7 +41,7 @@ public final class Grouping {
         }
     }
 
-    /** Whether an expression needs a group above it. */
+    /** Returns whether an expression contains an aggregate. */
     public static boolean isAggregate(Expression expression) {
         return Trees.any(expression, node -> node instanceof Expression.Aggregate);
     }
@@ -54,7 +54,10 @@ public final class Grouping {
         return aggregations;
     }
 
-    /** The bound expression in terms of keys and aggregates; the complaint is for one that depends on anything else. */
+    /**
+     * Rewrites a bound expression in terms of keys and aggregates. The complaint is the error for one that depends on
+     * anything else.
+     */
     Expression rewrite(Expression bound, String complaint) {
         if (!keys.isEmpty()) {
             Integer key = keysByPrint.get(Printer.print(bound, aliases));
@@ -86,7 +89,10 @@ public final class Grouping {
         };
     }
 
-    /** A field inside a key: the longest beginning of its path that is one, and the members from there on. */
+    /**
+     * Rewrites a field inside a key, as the longest prefix of its path that is a key, followed by the remaining
+     * members.
+     */
     private Expression partOfKey(Expression field, Path path, String complaint, Function<Path, Expression> beginning) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             Integer key = keysByPrint.get(
@@ -114,7 +120,7 @@ public final class Grouping {
         return QueryException.at(ErrorCode.QUERY_EVALUATION, complaint, text, at.at());
     }
 
-    /** Whether the count of documents answers everything that is asked. */
+    /** Returns whether all aggregates are {@code COUNT(*)} without keys, so that the number of documents suffices. */
     boolean asksOnlyForTheCount() {
         return keys.isEmpty()
                 && aggregations.stream()

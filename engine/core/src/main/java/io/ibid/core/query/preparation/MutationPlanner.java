@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Binds and plans the statements that write. Lives as long as the planning. */
 final class MutationPlanner {
-    /** What is wanted of partners; the one system collection that takes rows. */
+    /** The only system collection into which rows may be inserted. */
     private static final String SUBSCRIPTIONS = "sync_subscriptions";
 
     /** The system collections whose rows may be deleted. */
@@ -176,8 +176,8 @@ final class MutationPlanner {
     }
 
     /**
-     * Paths sort so that a path stands right before all that begin with it. So if one of two paths begins the other,
-     * either they are neighbours, or what stands between them collided with the first one already.
+     * Rejects a path that overlaps an earlier one. A path sorts directly before all paths that it is a prefix of. So
+     * two overlapping paths are either neighbours, or a path between them has already collided with the first.
      */
     private void requireSingle(Path path, TreeSet<Path> paths, int at) {
         Path before = paths.floor(path);
@@ -205,13 +205,13 @@ final class MutationPlanner {
         }
         Binder binder = preparation.binder(List.of(target));
         Directives directives = preparation.directives(remove.directive(), target);
-        // What RETURNING answers is the document as it was read.
+        // RETURNING shows the document as it was read, so the whole document is needed.
         FieldUse use = remove.returning() == null ? FieldUse.NOTHING : FieldUse.WHOLE;
         Selection rows = rows(target, binder, remove.where(), remove.range(), use, new TreeSet<>(), directives);
         return new Program.Remove(target, remove.evict(), rows, returning(remove.returning(), target));
     }
 
-    /** The rows that a mutation applies to. */
+    /** Returns the selection of the rows that a mutation applies to. */
     private Selection rows(
             Term target,
             Binder binder,

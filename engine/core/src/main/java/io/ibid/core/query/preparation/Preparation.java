@@ -26,10 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The work between a parsed statement and its program, and what all parts of that work share. Lives as long as the
- * preparation.
- */
+/** Turns a parsed statement into its program, and holds the state that the binder and the planners share. One use. */
 public final class Preparation {
     private final String text;
     private final StatementOptions options;
@@ -45,7 +42,7 @@ public final class Preparation {
         this(text, options, false);
     }
 
-    /** @param observed whether the answers are compared with earlier ones */
+    /** @param observed whether the statement is for an observer, whose rows are compared with earlier ones */
     public Preparation(String text, StatementOptions options, boolean observed) {
         this.observed = observed;
         this.text = text;
@@ -63,17 +60,17 @@ public final class Preparation {
         return observed;
     }
 
-    /** Whether PROFILE or a directive asks for a profile. */
+    /** Returns whether PROFILE or a directive requests a profile. */
     public boolean isProfiled() {
         return profiled;
     }
 
-    /** Whether ADVISE helps the statement and nobody runs it. */
+    /** Returns whether the statement is planned only for ADVISE, and is not run. */
     boolean isAdvised() {
         return advised;
     }
 
-    /** Whether it is written in a way that only servers know. */
+    /** Returns whether the statement uses a form that only servers accept. */
     public boolean isForServers() {
         return forServers;
     }
@@ -177,7 +174,7 @@ public final class Preparation {
         return warnings;
     }
 
-    /** The parameters that are probably not meant to be arrays, each with its warning. */
+    /** Returns the parameters for which an array argument is probably a mistake, each with its warning. */
     public Map<String, String> arrayWarnings() {
         return arrayWarnings;
     }
@@ -206,7 +203,7 @@ public final class Preparation {
                 offset == null ? null : compiled(binder.bindConstant(offset, "OFFSET")));
     }
 
-    /** The directives for a FROM term; null for a statement that reads none. */
+    /** Returns the directives for a FROM term. The term is null for a statement that reads none. */
     public Directives directives(Command.@Nullable Directive comment, @Nullable Term term) {
         List<Command.Hint> hints = term == null ? List.of() : term.hints();
         for (int i = 0; i < hints.size(); i++) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement as it is run: bound, compiled, planned. Immutable. */
 public sealed interface Program {
-    /** The program that is shown or helped, else this one. */
+    /** Returns the inner program of EXPLAIN or ADVISE, and otherwise this one. */
     default Program carried() {
         return switch (this) {
             case Explain explain -> explain.shown.carried();
@@ -23,7 +23,7 @@ public sealed interface Program {
         };
     }
 
-    /** The selections whose rows are read. */
+    /** Returns the selections whose rows are read. */
     default List<Selection> selections() {
         return switch (carried()) {
             case Select select -> List.of(select.selection());
@@ -35,7 +35,7 @@ public sealed interface Program {
         };
     }
 
-    /** The collection that is written; null for a program that writes none. */
+    /** Returns the collection that is written, or null for a program that writes none. */
     default @Nullable Term target() {
         return switch (this) {
             case Insert insert -> insert.target;
@@ -47,7 +47,7 @@ public sealed interface Program {
 
     record Select(Selection selection) implements Program {}
 
-    /** The documents come from the list, or from the select when there is one. */
+    /** INSERT. The documents come from the select if there is one, and otherwise from the list. */
     record Insert(
             Term target,
             Typing typing,
@@ -101,14 +101,14 @@ public sealed interface Program {
     /** EXPLAIN. */
     record Explain(Program shown) implements Program {}
 
-    /** ADVISE; provision: AND PROVISION. The text is that of the statement it carries. */
+    /** ADVISE, with the inner program and its text. {@code provision} means AND PROVISION. */
     record Advise(Program helped, String helpedText, boolean provision) implements Program {}
 
-    /** CREATE INDEX; lenient: IF NOT EXISTS. */
+    /** CREATE INDEX. {@code lenient} means IF NOT EXISTS. */
     record CreateIndex(int at, String collection, String name, List<IndexShape.Key> keys, boolean lenient)
             implements Program {}
 
-    /** DROP INDEX; lenient: IF EXISTS. */
+    /** DROP INDEX. {@code lenient} means IF EXISTS. */
     record DropIndex(int at, String collection, String name, boolean lenient) implements Program {}
 
     /** SHOW; the name is null for ALL. */

@@ -16,8 +16,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in a bound condition what it says about single fields of one FROM term. Negations are carried down to the
- * tests, which is right in this logic too: {@code NOT (a AND b)} is TRUE where one of the two is FALSE, and
+ * Extracts from a bound condition its restrictions on single fields of one FROM term. Negations are pushed down to the
+ * tests, which is valid in four-valued logic too: {@code NOT (a AND b)} is TRUE where one of the two is FALSE, and
  * {@code NOT (a < 1)} where {@code a >= 1}.
  */
 final class Restrictions {
@@ -27,7 +27,7 @@ final class Restrictions {
 
     /**
      * @param term the number of the FROM term
-     * @param isKnown by number of a FROM term, whether its row is known before one of this term is looked for
+     * @param isKnown for the number of a FROM term, whether its row is known before a row of this term is looked up
      */
     Restrictions(int term, IntPredicate isKnown, Function<Expression, Compiled> compiler) {
         this.term = term;
@@ -119,8 +119,7 @@ final class Restrictions {
     }
 
     /**
-     * A comparison such as {@code [year, _id] > [:year, :id]}, with which keyset paging continues, bounds its first
-     * field.
+     * Restricts the first field of a comparison such as {@code [year, _id] > [:year, :id]}, which keyset paging uses.
      */
     private Restriction keyset(List<Expression> fields, FieldTest.Kind comparison, List<Expression> bounds) {
         if (fields.isEmpty() || bounds.isEmpty() || !Compiler.isRowIndependent(bounds.getFirst())) {
@@ -160,7 +159,7 @@ final class Restrictions {
                 new FieldTest(path, kind, operands.stream().map(compiler).toList(), constant));
     }
 
-    /** Whether the value is known before the row is. */
+    /** Returns whether the operand's value is known before the row is read. */
     private boolean isKnown(Expression operand) {
         return !Trees.any(operand, node -> switch (node) {
             case Expression.Field field -> !isKnown.test(field.term());

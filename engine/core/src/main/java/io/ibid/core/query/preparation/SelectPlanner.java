@@ -52,7 +52,7 @@ public final class SelectPlanner {
         return new SelectPlanner(preparation, select, from.terms()).plan(from);
     }
 
-    /** The plan of RETURNING: a projection over the documents that the mutation touched. */
+    /** Returns the plan of RETURNING: a projection over the documents that the mutation has touched. */
     public static Plan planReturning(Preparation preparation, Command.Returning returning, Term target) {
         Command.Select select = new Command.Select(
                 returning.at(),
@@ -125,7 +125,7 @@ public final class SelectPlanner {
         return new Program.Select(selection);
     }
 
-    /** What is read of each term beyond the conditions. */
+    /** Returns the fields that are read of each term, beyond its conditions. */
     private List<FieldUse> uses(List<Item> items, @Nullable Expression having, List<Expression> orderKeys) {
         List<Expression> read = new ArrayList<>(orderKeys);
         read.addAll(groupKeys());
@@ -166,7 +166,7 @@ public final class SelectPlanner {
                 new TreeSet<>());
     }
 
-    /** One element of the projection, bound where it is an expression. */
+    /** One element of the projection, with its bound expression if it has one. */
     private record Item(Projection written, @Nullable Expression bound, String name) {
         boolean isWildcard() {
             return written instanceof Projection.Everything || written instanceof Projection.EverythingOf;
@@ -203,8 +203,8 @@ public final class SelectPlanner {
     }
 
     /**
-     * What ends with a name is called like it, as {@code a.b} and {@code a[0].b}, anything else by its place in the
-     * list.
+     * Returns the name of a column without an alias: the last name of a path such as {@code a.b} or {@code a[0].b}, and
+     * otherwise its position in the list.
      */
     private static String implicitName(Expression expression, int index) {
         return switch (expression) {
@@ -262,7 +262,7 @@ public final class SelectPlanner {
         }
     }
 
-    /** Whether that is a path into what a wildcard answers. */
+    /** Returns whether the key is a path into a document that this wildcard returns. */
     private boolean isPathOf(Item item, Expression key) {
         return switch (key) {
             case Expression.Field field -> isWildcardOf(item, field.term());
@@ -325,7 +325,7 @@ public final class SelectPlanner {
         return item.written() instanceof Projection.EverythingOf(int at, String alias) ? aliases.indexOf(alias) : 0;
     }
 
-    /** What is left out of a term's document: what is named with its alias, or with none. */
+    /** Returns the paths that MISSING excludes from a term's document: those with its alias, and those without any. */
     private List<Path> excluded(List<Item> items, int term) {
         List<Path> excluded = new ArrayList<>();
         for (Item item : items) {

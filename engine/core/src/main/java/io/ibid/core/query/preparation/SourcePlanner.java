@@ -18,8 +18,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what the statement alone says of where the rows of one FROM term come from. A condition that says which ids are
- * wanted becomes a lookup of these; of all others it is found what an index could do for them.
+ * Plans the access to one FROM term, as far as the statement alone determines it. A condition that names ids becomes a
+ * lookup of these ids. Each other condition is analyzed for restrictions that an index could serve.
  */
 final class SourcePlanner {
     private final Binder binder;
@@ -33,11 +33,11 @@ final class SourcePlanner {
     }
 
     /**
-     * The ways to the rows of a term.
+     * Returns the possible access paths of a term.
      *
      * @param index the number of the term
-     * @param conditions the bound conditions that the rows have to meet, all of them
-     * @param isKnown by number of a term, whether its row is there when one of this term is looked for
+     * @param conditions the bound conditions, all of which the rows must meet
+     * @param isKnown for the number of a term, whether its row is known when a row of this term is looked up
      */
     Access access(Term term, int index, List<Expression> conditions, IntPredicate isKnown, Directives directives) {
         List<Expression> parts = new ArrayList<>(conditions);
@@ -65,7 +65,7 @@ final class SourcePlanner {
         return ids == null ? new Plan.Scan(term, index) : new Plan.IdScan(term, index, ids);
     }
 
-    /** System collections have no lookup by id, so their USE IDS is a condition like any other. */
+    /** Converts USE IDS to an ordinary condition, because system collections have no lookup by id. */
     private Compiled idCondition(Plan.Ids ids, int index) {
         Expression id = new Expression.Field(0, index, Term.ID);
         Expression condition = switch (ids) {
@@ -79,7 +79,7 @@ final class SourcePlanner {
         return compiled(condition);
     }
 
-    /** The conditions that have to be met all for that one to be met. */
+    /** Splits a condition into the operands of its top-level conjunction. */
     static List<Expression> split(@Nullable Expression condition) {
         List<Expression> parts = new ArrayList<>();
         if (condition != null) {
@@ -97,10 +97,10 @@ final class SourcePlanner {
     }
 
     /**
-     * Takes the first condition out that names ids; what it says is then said by the scan.
+     * Removes the first condition that names ids, and returns these ids for a lookup that replaces the condition.
      *
-     * @param single only one that names a single id, which no index can beat; an inner term would look up a long list
-     *     for each row
+     * @param single whether to accept only a single id, which no index can beat. An inner term would look up a long
+     *     list for each outer row
      */
     private Plan.@Nullable Ids takeIds(List<Expression> conditions, Restrictions restrictions, boolean single) {
         for (int i = 0; i < conditions.size(); i++) {

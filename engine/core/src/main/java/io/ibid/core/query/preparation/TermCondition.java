@@ -7,14 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a document of one FROM term has to meet to have a part in the rows of a join, whatever it is joined with.
+ * The condition that a document of one FROM term must meet to contribute to a join, whatever it is joined with.
  *
- * @param number of the term, by which the condition reads it
- * @param condition bound; null: nothing
+ * @param number the number of the term, by which the condition refers to it
+ * @param condition the bound condition, or null if there is none
  */
 public record TermCondition(int number, Term term, @Nullable Expression condition) {
 
-    /** Those of all terms; empty when time is in a condition, so that rows come and go without a change. */
+    /**
+     * Returns the conditions of all terms, or an empty list if a condition reads the clock, so that rows come and go
+     * without a change.
+     */
     public static List<TermCondition> of(Preparation preparation, Command.Select select) {
         FromClause from = new FromClause(preparation, select);
         Binder binder = preparation.binder(from.terms());

@@ -1,14 +1,13 @@
 /**
- * From a parsed statement to its program.
+ * Turns a parsed statement into its program.
  *
- * <p>{@link io.ibid.core.query.preparation.Binder} gives names a meaning,
- * {@link io.ibid.core.query.preparation.SelectPlanner} and {@link io.ibid.core.query.preparation.MutationPlanner} put
- * the parts in order, {@link io.ibid.core.query.preparation.SourcePlanner} finds what the conditions say of where rows
- * are. The result, a {@link io.ibid.core.query.preparation.Program}, knows no data and can be cached and shared.
- * Whatever can be refused without data is refused here.
+ * <p>{@link io.ibid.core.query.preparation.Binder} resolves names. {@link io.ibid.core.query.preparation.SelectPlanner}
+ * and {@link io.ibid.core.query.preparation.MutationPlanner} arrange the clauses, and
+ * {@link io.ibid.core.query.preparation.SourcePlanner} analyzes the conditions for access paths. The result, a
+ * {@link io.ibid.core.query.preparation.Program}, depends on no data, and can be cached and shared. Every error that
+ * can be found without data is reported here.
  *
- * <p>Entry point: {@link io.ibid.core.query.preparation.Preparation}, called by the classes at the door of
- * {@code query}.
+ * <p>Entry point: {@link io.ibid.core.query.preparation.Preparation}, called by the classes of {@code query} itself.
  */
 @NullMarked
 package io.ibid.core.query.preparation;

@@ -4,9 +4,11 @@ import io.ibid.core.value.FieldType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A statement as a tree. {@code at} is the offset of the first token of the thing, of settings that of the name. */
+/**
+ * The syntax tree of a statement. {@code at} is the offset of a node's first token, or for a setting that of its name.
+ */
 public sealed interface Command {
-    /** The command that this one shows, profiles or helps, else this one. */
+    /** Returns the inner command of EXPLAIN, PROFILE or ADVISE, and otherwise this one. */
     default Command carried() {
         return switch (this) {
             case Explain explain -> explain.command.carried();
@@ -31,7 +33,7 @@ public sealed interface Command {
             Range range)
             implements Command {}
 
-    /** ORDER BY, LIMIT and OFFSET, beginning with the first of them. */
+    /** ORDER BY, LIMIT and OFFSET. {@code at} is the offset of the first of them. */
     record Range(
             int at,
             List<OrderTerm> order,
@@ -54,7 +56,7 @@ public sealed interface Command {
         /** {@code alias.*}. */
         record EverythingOf(int at, String alias) implements Projection {}
 
-        /** An expression and the name it gets, null when none is written. */
+        /** An expression with its alias, which is null if none is written. */
         record Column(
                 int at, Expression expression, @Nullable String alias) implements Projection {}
 
@@ -71,8 +73,8 @@ public sealed interface Command {
     /**
      * A collection with the types of its fields in this statement.
      *
-     * @param at where the name stands
-     * @param namespace null when none is written
+     * @param at the offset of the name
+     * @param namespace null if none is written
      */
     record CollectionReference(int at, @Nullable String namespace, String name, List<FieldDefinition> definitions) {}
 
@@ -103,7 +105,7 @@ public sealed interface Command {
         RIGHT
     }
 
-    /** A directive comment: the text between its marks. */
+    /** A directive comment, with the text between its delimiters. */
     record Directive(int at, String json) {}
 
     record Insert(
@@ -151,7 +153,7 @@ public sealed interface Command {
 
         record Increment(int at, List<String> names, Expression amount) implements Assignment {}
 
-        /** The value is null when none is written, which means 0. */
+        /** RESTART. The value is null if none is written, which means 0. */
         record Restart(int at, List<String> names, @Nullable Expression value) implements Assignment {}
 
         record PnIncrement(int at, List<String> names, Expression amount) implements Assignment {}
@@ -183,7 +185,7 @@ public sealed interface Command {
             CollectionReference collection,
             @Nullable Expression where) implements Command {
 
-        /** The DELETE that means the same. */
+        /** Returns the equivalent DELETE. */
         public Remove asRemove() {
             FromTerm target = new FromTerm(collection.at(), collection, null, List.of());
             return new Remove(at, null, false, target, where, Range.ALL, null);

@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An expression as a tree. {@code at} is the offset of its most telling token in the statement: the operator of an
- * operation, the first token of everything else.
+ * The syntax tree of an expression. {@code at} is the offset in the statement of an operation's operator, or of the
+ * first token of any other expression.
  *
- * <p>The parser yields {@link Names} for every path. The binder replaces each by what the path turned out to mean: a
- * {@link Field}, an {@link Unqualified} field, a {@link WholeDocument} or a {@link Variable}; and {@link GroupKey} and
- * {@link AggregateValue} stand above a grouping.
+ * <p>The parser yields {@link Names} for every path. The binder replaces each by its meaning: a {@link Field}, an
+ * {@link Unqualified} field, a {@link WholeDocument} or a {@link Variable}. Above a grouping, expressions refer to
+ * {@link GroupKey} and {@link AggregateValue}.
  */
 public sealed interface Expression {
 
@@ -30,8 +30,8 @@ public sealed interface Expression {
     record Field(int at, int term, Path path) implements Expression {}
 
     /**
-     * A field without alias in a join of that many terms: that of the one row that has it; the path never begins with
-     * {@code _id}.
+     * A field without an alias in a join of {@code terms} terms, read from the one row that has it. The path never
+     * begins with {@code _id}.
      */
     record Unqualified(int at, int terms, Path path) implements Expression {}
 
@@ -47,7 +47,7 @@ public sealed interface Expression {
     /** The value of an aggregate of the current group. */
     record AggregateValue(int at, int index) implements Expression {}
 
-    /** {@code base.name}, where the base is no path. */
+    /** {@code base.name}, where the base is not a path. */
     record Member(int at, Expression base, String name) implements Expression {}
 
     /** {@code base[index]}; a negative index counts from the end. */
@@ -59,13 +59,13 @@ public sealed interface Expression {
     /** {@code NOT x}. */
     record Not(int at, Expression operand) implements Expression {}
 
-    /** An arithmetic, text or comparison operation. */
+    /** An arithmetic, string or comparison operation. */
     record Operation(int at, Operator operator, Expression left, Expression right) implements Expression {}
 
     /** {@code a AND b AND ...}, at least two operands, none of them a conjunction written without parentheses. */
     record And(int at, List<Expression> operands) implements Expression {}
 
-    /** {@code a OR b OR ...}, likewise. */
+    /** {@code a OR b OR ...}, at least two operands, none of them a disjunction written without parentheses. */
     record Or(int at, List<Expression> operands) implements Expression {}
 
     /** {@code a XOR b XOR ...}, from left to right. */
@@ -135,15 +135,15 @@ public sealed interface Expression {
             Loop loop,
             @Nullable Expression condition) implements Expression {}
 
-    /** What a quantifier or comprehension runs over. */
+    /** The variables and the source over which a quantifier or comprehension iterates. */
     record Loop(@Nullable String index, String variable, boolean within, Expression source) {
 
-        /** The slot of the variable of a loop inside that many others. */
+        /** Returns the slot of a loop's variable, at that depth of nesting. */
         public static int variableSlot(int depth) {
             return 2 * depth;
         }
 
-        /** The slot of the index variable of a loop inside that many others. */
+        /** Returns the slot of a loop's index variable, at that depth of nesting. */
         public static int indexSlot(int depth) {
             return 2 * depth + 1;
         }
@@ -158,7 +158,7 @@ public sealed interface Expression {
     /** One pair of an object literal. */
     record Pair(Expression key, Expression value) {}
 
-    /** How the operators that take two operands are called and how tight they bind. */
+    /** The binary operators, with their symbols and precedence. */
     enum Operator {
         MULTIPLY("*", 40),
         DIVIDE("/", 40),

@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads expressions by precedence climbing. {@link #parse(int)} reads an operand and then, as long as operators bind at
- * least as tight as asked, takes the tree so far for their left side. Tighter levels are greater numbers
+ * Parses expressions by precedence climbing. {@link #parse(int)} reads an operand. As long as the next operator binds
+ * at least as tightly as requested, the tree so far becomes its left side. Tighter levels have greater numbers
  * (docs/reference/dql.md, "Operators").
  *
- * <p>Every method that returns a tree leaves its height in {@link #height}: a chain such as {@code a - b - c} grows
- * without recursion here but not in those who scan the tree later, so its height counts as nesting.
+ * <p>Every method that returns a tree leaves its height in {@link #height}. A chain such as {@code a - b - c} grows
+ * here without recursion, but later stages recurse over the tree, so its height counts as nesting.
  */
 final class ExpressionParser {
     private static final int LEVEL_COMPARISON = 20;
@@ -91,7 +91,7 @@ final class ExpressionParser {
         };
     }
 
-    /** The operators that are words; null when none of them stands here or it binds too loosely. */
+    /** Parses an operator that is a keyword. Returns null if the current token is none, or binds too loosely. */
     private @Nullable Expression lowOperator(Expression left, TokenKind kind, int level) {
         return switch (kind) {
             case AND -> level <= LEVEL_AND ? chain(left, kind, LEVEL_AND) : null;
@@ -192,7 +192,7 @@ final class ExpressionParser {
         return new Expression.Match(at, kind, left, negated, pattern, escape);
     }
 
-    /** An operand with its prefixes and, tightest of all, its navigation. */
+    /** Parses an operand with its prefix operators, and with its member and index accesses, which bind tightest. */
     private Expression operand() {
         int at = in.at();
         if (in.accept(TokenKind.NOT)) {
@@ -241,7 +241,9 @@ final class ExpressionParser {
         }
     }
 
-    /** Reads {@code e, f, ...}, at least one. Leaves the greatest height. */
+    /**
+     * Reads {@code e, f, ...}, with at least one element, and leaves the greatest of their heights in {@link #height}.
+     */
     List<Expression> list() {
         Expression first = parse();
         if (!in.is(TokenKind.COMMA)) {
@@ -258,12 +260,12 @@ final class ExpressionParser {
         return elements;
     }
 
-    /** The height of the tree that was returned last. */
+    /** Returns the height of the tree that was returned last. */
     int height() {
         return height;
     }
 
-    /** Declares a tree that stands one above children of that height. */
+    /** Records the height of a node whose highest child has that height, and checks it against the limit. */
     void rise(int childrenHeight) {
         height = childrenHeight + 1;
         in.requireLevels(height);

@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What is added to a refusal when it can be guessed what was meant. */
+/** Hints that are added to a syntax error if the intended text can be guessed. */
 final class Hints {
-    /** What begins a clause behind an expression or a collection, where a mistyped one is taken for an alias. */
+    /**
+     * The keywords that begin a clause after an expression or a collection, where a mistyped one is read as an alias.
+     */
     private static final List<String> CLAUSES = List.of(
             "FROM",
             "WHERE",
@@ -30,12 +32,12 @@ final class Hints {
 
     private Hints() {}
 
-    /** The clause that a word was probably meant to begin; empty when it resembles none. */
+    /** Returns the clause keyword that a word resembles, or an empty string. */
     static String clause(String word) {
         return NearestName.typo(word, CLAUSES);
     }
 
-    /** The word among those expected that was probably meant; empty when it resembles none. */
+    /** Returns the expected keyword that the found word resembles, or an empty string. */
     static String word(String expected, String found) {
         if (expected.equals(TokenKind.END_OF_TEXT.text())) {
             return clause(found);
@@ -49,7 +51,7 @@ final class Hints {
         return words.isEmpty() ? "" : NearestName.typo(found, words);
     }
 
-    /** What to write instead of a character of other languages; empty when it is none of theirs. */
+    /** Returns what to write instead of a character from another language, or an empty string. */
     static String character(int codePoint) {
         return switch (codePoint) {
             case '&' -> ", write AND";

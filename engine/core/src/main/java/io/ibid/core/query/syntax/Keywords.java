@@ -1,8 +1,8 @@
 package io.ibid.core.query.syntax;
 
 /**
- * Finds the keyword that a word is, in any case and without allocating: an open hash table over lower-case ASCII. The
- * hash is computed by the lexer while it scans the word.
+ * Looks keywords up, ignoring case and without allocating, in an open hash table over lower-case ASCII. The lexer
+ * computes the hash while it scans a word.
  */
 final class Keywords {
     private static final int SIZE = 512;
@@ -38,7 +38,7 @@ final class Keywords {
         return hash * 31 + (letter | 0x20);
     }
 
-    /** The keyword at that place of the text, or {@link TokenKind#WORD}. */
+    /** Returns the keyword in that range of the text, or {@link TokenKind#WORD}. */
     static TokenKind find(String text, int start, int end, int hash) {
         int length = end - start;
         if (length > LENGTH_MAX) {

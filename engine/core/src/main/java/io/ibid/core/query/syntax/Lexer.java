@@ -6,15 +6,15 @@ import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
- * Cuts a statement into tokens. It keeps only where they are: the parser asks for the text of a name or literal when it
- * needs it.
+ * Splits a statement into tokens. It keeps only their offsets, and the parser asks for the text of a name or literal
+ * when it needs it.
  *
- * <p>Blanks and comments separate tokens and are dropped. A comment that begins with {@code /*+} or {@code --+} is a
- * directive at the start of the text or right after SELECT, and a plain comment anywhere else.
+ * <p>Blanks and comments separate tokens and are dropped. A comment that begins with <code>/*+</code> or {@code --+} is
+ * a directive at the start of a statement or right after SELECT, and a plain comment anywhere else.
  */
 final class Lexer {
 
-    /** {@code EXPLAIN ADVISE AND PROVISION}. */
+    /** The most tokens before an inner statement, as in {@code EXPLAIN ADVISE AND PROVISION}. */
     private static final int EXPLAINING_TOKENS_MAX = 4;
 
     private final String text;
@@ -76,7 +76,7 @@ final class Lexer {
                 || (tokens.size() <= EXPLAINING_TOKENS_MAX && areExplaining());
     }
 
-    /** Whether a statement that another one shows or helps begins here. */
+    /** Returns whether the inner statement of EXPLAIN, PROFILE or ADVISE begins here. */
     private boolean areExplaining() {
         for (int i = 0; i < tokens.size(); i++) {
             switch (tokens.kind(i)) {

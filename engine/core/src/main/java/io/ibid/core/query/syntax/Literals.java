@@ -7,9 +7,9 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.math.BigInteger;
 
-/** What the tokens of names, strings and numbers say. */
+/** Decodes the tokens of names, strings and numbers. */
 final class Literals {
-    /** The digits of the greatest integer. */
+    /** The number of digits of the greatest integer. */
     private static final int INTEGER_DIGITS_MAX = 19;
 
     private static final int HEX_DIGITS_MAX = 16;
@@ -20,7 +20,7 @@ final class Literals {
         this.text = text;
     }
 
-    /** The content of a quoted name. */
+    /** Decodes a quoted name. */
     String quotedName(int start, int end) {
         String name = text.substring(start + 1, end - 1).replace("``", "`");
         if (TextLength.exceeds(name, QueryThreshold.NAME_BYTES)) {
@@ -30,7 +30,7 @@ final class Literals {
         return name;
     }
 
-    /** The content of a string. An unknown escape stands for its character. */
+    /** Decodes a string. An unknown escape stands for its character. */
     @SuppressWarnings("IncrementInForLoopAndHeader") // an escape takes two characters
     String string(int start, int end) {
         if (text.indexOf('\\', start, end) < 0) {
@@ -90,9 +90,9 @@ final class Literals {
     }
 
     /**
-     * The number of a token. An integer that does not fit 64 bits becomes a float.
+     * Decodes a number. An integer that does not fit 64 bits becomes a float.
      *
-     * @param negative whether a minus sign stands before it, so that the least integer is one
+     * @param negative whether a minus sign precedes it, so that the least integer stays an integer
      */
     Value number(TokenKind kind, int start, int end, boolean negative) {
         if (kind == TokenKind.INTEGER_LITERAL) {
@@ -101,7 +101,7 @@ final class Literals {
                 return Value.of(negative ? -number : number);
             }
             int first = firstDigit(start, end);
-            // Long numbers are read as floats at once: to make an exact integer of them takes time squared.
+            // A long number is parsed directly as a float, because parsing it as an exact integer takes quadratic time.
             return end - first <= INTEGER_DIGITS_MAX
                     ? whole(new BigInteger(text.substring(first, end)), start, negative)
                     : floating(start, end, negative);
@@ -116,7 +116,7 @@ final class Literals {
         return floating(start, end, negative);
     }
 
-    /** Where the digits begin that count; the last one always does. */
+    /** Returns the offset of the first digit after leading zeros, or of the last digit if all are zeros. */
     private int firstDigit(int from, int end) {
         int first = from;
         while (first < end - 1 && text.charAt(first) == '0') {

@@ -4,7 +4,7 @@ import io.ibid.core.platform.DoubleText;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** Writes names and values as a statement has them. */
+/** Writes names and values in DQL's syntax. */
 public final class Notation {
 
     private Notation() {}
@@ -24,7 +24,7 @@ public final class Notation {
         out.append('`').append(name.replace("`", "``")).append('`');
     }
 
-    /** Writes a literal; binary has none. */
+    /** Writes a literal. Binary values have none. */
     static void value(StringBuilder out, Value value) {
         switch (value) {
             case Value.Missing missing -> out.append("MISSING");

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what stands between operators: literals, names, calls, and everything in brackets of its own. */
+/** Parses operands: literals, names, calls, and all expressions that have their own delimiters. */
 final class OperandParser {
     private static final String CAST_TYPES = "STRING, INTEGER, FLOAT, BOOLEAN or BINARY";
 
@@ -88,7 +88,7 @@ final class OperandParser {
     private Expression named(int at) {
         TokenKind kind = in.kind();
         if (kind == TokenKind.COLLECTION) {
-            // It begins nothing here, and rows of system:indexes have a field of that name.
+            // COLLECTION begins no clause here, and rows of system:indexes have a field of that name.
             return leaf(new Expression.Names(at, in.path(in.freeName())));
         }
         if (!kind.isName()) {
@@ -106,7 +106,10 @@ final class OperandParser {
         return leaf(new Expression.Names(at, in.path()));
     }
 
-    /** Whether the token after the current one can begin an operand; then ARRAY and OBJECT begin a comprehension. */
+    /**
+     * Returns whether the token after the current one can begin an operand, in which case ARRAY and OBJECT begin a
+     * comprehension.
+     */
     private boolean startsOperand() {
         return switch (in.kind(1)) {
             case MISSING, NOT, MINUS, OPEN_BRACKET, COLLECTION -> true;
@@ -167,7 +170,7 @@ final class OperandParser {
         return new Expression.Aggregate(at, kind, distinct, operand);
     }
 
-    /** {@code TRIM([BOTH|LEADING|TRAILING] [characters] FROM text)}, which becomes the function that does it. */
+    /** Parses {@code TRIM([BOTH|LEADING|TRAILING] [characters] FROM text)} into a call of the equivalent function. */
     private Expression trim(int at) {
         in.skip();
         in.skip();

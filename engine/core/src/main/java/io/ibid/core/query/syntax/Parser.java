@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns text into a tree. Accepts the whole language; what of it can be run is for others to say. */
+/** Parses a statement into a syntax tree. It accepts the whole language, and later stages decide what can be run. */
 public final class Parser {
 
-    /** How high a tree may be and how deep brackets may be nested. */
+    /** The greatest height of a tree, and the deepest nesting of brackets. */
     public static final int NESTING_MAX =
             (int) QueryThreshold.STATEMENT_NESTING_LEVELS.range().production();
 
     /**
-     * How deep a string may nest that is read wherever it comes up. A level takes up to 5 KB of stack, depending on
-     * what the compilers have made of this package; for more there should be space, see {@link #nestsDeeply}.
+     * The deepest nesting that is safe to parse on any thread's stack. A level takes up to 5 KB of stack, depending on
+     * how the JIT has compiled this package. Deeper statements need a larger stack; see {@link #nestsDeeply}.
      */
     public static final int SHALLOW = 64;
 
@@ -39,22 +39,22 @@ public final class Parser {
     /**
      * Parses one statement, with at most one semicolon after it.
      *
-     * @throws QueryException with {@code query/invalid} and the place of the first token that does not fit, or {@code
-     *     query/unsupported} for clauses of other SQL dialects
+     * @throws QueryException {@code query/invalid} with the position of the first unexpected token, or
+     *     {@code query/unsupported} for clauses of other SQL dialects
      */
     public static Command parse(String text) {
         return parse(text, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
     }
 
-    /** As {@link #parse(String)}, of a string that may not nest deeper than that. */
+    /** Like {@link #parse(String)}, but with the given limit on nesting. */
     public static Command parse(String text, int nestingMax) {
         Parser parser = new Parser(text, true, nestingMax);
         return parser.whole(parser.command(null));
     }
 
     /**
-     * Whether a string goes beyond {@link #SHALLOW}, so that it should be prepared where there is a megabyte or two of
-     * stack.
+     * Returns whether a statement nests deeper than {@link #SHALLOW}, so that it should be prepared on a thread with a
+     * megabyte or two of stack.
      */
     public static boolean nestsDeeply(String text) {
         if (text.length() <= SHALLOW) {
@@ -79,8 +79,8 @@ public final class Parser {
     }
 
     /**
-     * Parses a statement into a tree whose places are all 0, so that trees of differently laid out strings can be
-     * compared.
+     * Parses a statement into a tree whose offsets are all 0, so that the trees of differently formatted statements can
+     * be compared.
      */
     static Command parseWithoutPlaces(String text) {
         Parser parser = new Parser(text, false, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
@@ -101,7 +101,7 @@ public final class Parser {
         return tree;
     }
 
-    /** The leading directive comment, where there is one. */
+    /** Reads the leading directive comment, if there is one. */
     private Command.@Nullable Directive directive(Command.@Nullable Directive before) {
         if (before != null && in.is(TokenKind.DIRECTIVE)) {
             throw in.error("a statement may have only one directive comment");
@@ -109,9 +109,7 @@ public final class Parser {
         return in.is(TokenKind.DIRECTIVE) ? in.directive() : before;
     }
 
-    /**
-     * @param outer a directive comment that stands before what came first, such as EXPLAIN
-     */
+    /** @param outer a directive comment that precedes an enclosing EXPLAIN or the like */
     private Command command(Command.@Nullable Directive outer) {
         Command.Directive directive = directive(outer);
         if (isWord("EXECUTE")) {
@@ -257,7 +255,7 @@ public final class Parser {
         return new Command.SetParameter(at, name, in.is(TokenKind.OPEN_BRACE) ? settingObject() : expressions.parse());
     }
 
-    /** Reads an object whose keys may be bare names, as only settings have it. */
+    /** Reads an object whose keys may be bare names, which only the value of a setting may have. */
     private Expression settingObject() {
         int at = in.at();
         in.expect(TokenKind.OPEN_BRACE);
@@ -291,7 +289,7 @@ public final class Parser {
         return new Command.ShowPattern(ignoringCase, pattern, in.accept(TokenKind.ESCAPE) ? in.character() : '\\');
     }
 
-    /** Whether the current token is this bare word, which is a name everywhere else. */
+    /** Returns whether the current token is this bare word, which is an ordinary name everywhere else. */
     private boolean isWord(String word) {
         return in.is(TokenKind.WORD) && in.readsWord(word);
     }

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes expressions in one form: every operation in parentheses, every name in backticks, strings in double quotes.
- * What it writes parses to the same tree, so equal text means equal meaning. Plans show conditions so, and
- * subscriptions travel so.
+ * Prints expressions in a normal form: every operation in parentheses, every name in backticks, and strings in double
+ * quotes. The output parses to the same tree, so equal text means equal meaning. Plans show their conditions in this
+ * form, and subscriptions are sent in it.
  */
 public final class Printer {
     private final StringBuilder out;
@@ -22,15 +22,15 @@ public final class Printer {
         this.canonical = canonical;
     }
 
-    /** The expression with its fields as they are, without the names of their FROM terms. */
+    /** Prints an expression without qualifying its fields. */
     public static String print(Expression expression) {
         return print(expression, List.of());
     }
 
     /**
-     * The bound expression with each field behind the alias of its FROM term.
+     * Prints a bound expression with each field qualified by the alias of its FROM term.
      *
-     * @param aliases by number of the term; empty to leave them out
+     * @param aliases the aliases by the number of the term; empty to omit them
      */
     public static String print(Expression expression, List<String> aliases) {
         StringBuilder out = new StringBuilder();
@@ -38,7 +38,10 @@ public final class Printer {
         return out.toString();
     }
 
-    /** The bound expression over one FROM term with all names that its author was free to choose replaced. */
+    /**
+     * Prints a bound expression over one FROM term, with canonical names in place of all names that its author was free
+     * to choose.
+     */
     public static String print(Expression expression, String alias, Canonical canonical) {
         StringBuilder out = new StringBuilder();
         new Printer(out, List.of(alias), canonical).expression(expression);
@@ -50,9 +53,9 @@ public final class Printer {
     }
 
     /**
-     * New names for parameters, in the order in which they are met, and for loop variables.
+     * Canonical names for parameters, in the order of their appearance, and for loop variables.
      *
-     * @param variablePrefix no alias begins with it
+     * @param variablePrefix a prefix with which no alias begins
      */
     public record Canonical(LinkedHashMap<String, String> parameters, String variablePrefix) {
         String parameter(String name) {
@@ -299,10 +302,7 @@ public final class Printer {
         out.append(')');
     }
 
-    /**
-     * Writes what navigation starts from; a path that continues behind parentheses would become a longer path without
-     * them.
-     */
+    /** Prints the base of a member or index access. A path gets parentheses, or the member would extend that path. */
     private void base(Expression base) {
         switch (base) {
             case Expression.Names names -> parenthesised(names);
@@ -316,8 +316,8 @@ public final class Printer {
     }
 
     /**
-     * Writes the right side of IN, which may not begin with a parenthesis: that would make it a list. The left operands
-     * of operations cannot have needed parentheses there, so they get none.
+     * Prints the right side of IN, which must not begin with a parenthesis, because that would make it a list. The left
+     * operand of an operation cannot have needed parentheses there, so it gets none.
      */
     private void unlisted(Expression array) {
         switch (array) {

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that cannot be run. Where a place is known, the first line of the message ends with
- * {@code (line L, column C)}, counted from 1 in code points, and two more lines show it: the source line, cut to 80
- * around the place, and a caret below.
+ * Thrown for a statement that cannot be run. If the error's position is known, the first line of the message ends with
+ * {@code (line L, column C)}, counted from 1 in code points. Two more lines show the source line, cut to 80 characters
+ * around the position, and a caret below it.
  */
 public final class QueryException extends IbidException {
     private static final long serialVersionUID = 1L;
@@ -25,11 +25,11 @@ public final class QueryException extends IbidException {
     }
 
     /**
-     * An error at a place of a statement.
+     * Returns an error at a position of a statement.
      *
-     * @param text what is wrong, without prefix and place
-     * @param at the offset of the offending token in the source, in chars; the source's length when something is
-     *     missing at its end
+     * @param text the problem, without prefix and position
+     * @param at the offset of the offending token in the source, in chars; the source's length if something is missing
+     *     at its end
      */
     public static QueryException at(ErrorCode code, String text, String source, int at) {
         return at(code, text, source, at, null);
@@ -41,7 +41,10 @@ public final class QueryException extends IbidException {
         return new QueryException(code, text, place, firstLine + "\n" + excerpt(source, at), cause);
     }
 
-    /** Runs an action for a statement; what it refuses without a place is refused at this one. */
+    /**
+     * Runs an action for a statement, and gives this position to an error of the action that is not a
+     * {@code QueryException}.
+     */
     public static <T> T placed(String source, int at, Supplier<T> action) {
         try {
             return action.get();
@@ -53,7 +56,7 @@ public final class QueryException extends IbidException {
         }
     }
 
-    /** An error whose place in the statement is not known. */
+    /** Returns an error whose position in the statement is unknown. */
     public static QueryException unplaced(ErrorCode code, String text) {
         return unplaced(code, text, null);
     }
@@ -62,7 +65,7 @@ public final class QueryException extends IbidException {
         return new QueryException(code, text, null, prefixed(code, text), cause);
     }
 
-    /** What is wrong, without prefix and place. */
+    /** Returns the message without prefix and position. */
     public String bareText() {
         return bareText;
     }
@@ -84,7 +87,7 @@ public final class QueryException extends IbidException {
         while (end < source.length() && !isLineEnd(source.charAt(end))) {
             end++;
         }
-        // One element per code point, so that the caret stands below the place whatever comes before it.
+        // One element per code point, so that the caret is below the position whatever characters precede it.
         int[] line = source.substring(start, end).codePoints().toArray();
         int caret = source.codePointCount(start, at);
         int from = 0;
@@ -104,7 +107,7 @@ public final class QueryException extends IbidException {
         return c == '\n' || c == '\r';
     }
 
-    /** A place in a statement's text, counted from 1, the column in code points. */
+    /** A position in a statement's text, counted from 1, with the column in code points. */
     public record Place(int line, int column) {
         static Place of(String source, int at) {
             int line = 1;

@@ -110,12 +110,12 @@ final class SelectParser {
         return in.name();
     }
 
-    /** The token that was read last as an alias without AS and without backticks; -1 for none. */
+    /** Returns the index of the last token that was read as an alias without AS and without backticks, or -1. */
     int lastAlias() {
         return lastAlias;
     }
 
-    /** Refuses by name what other SQL dialects have here, so that it is never taken for an alias. */
+    /** Rejects a keyword of other SQL dialects by name, so that it is never read as an alias. */
     void refuseForeignClause() {
         switch (in.kind()) {
             case RAW, CROSS, FULL, NATURAL, UNNEST, OVER, NULLS, EXCEPT, INTERSECT, FOR, UNION, WITH ->

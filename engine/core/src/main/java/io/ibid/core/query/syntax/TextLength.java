@@ -8,7 +8,10 @@ public final class TextLength {
 
     private TextLength() {}
 
-    /** Encodes the string only if its number of chars, at one to three bytes each, does not decide. */
+    /**
+     * Returns whether the string exceeds the limit. It is encoded only if its number of chars, at one to three bytes
+     * each, does not decide that.
+     */
     public static boolean exceeds(CharSequence text, Threshold bytes) {
         boolean isDecided = text.length() > bytes.value() || 3L * text.length() <= bytes.value();
         return bytes.isExceededBy(isDecided ? text.length() : text.toString().getBytes(StandardCharsets.UTF_8).length);

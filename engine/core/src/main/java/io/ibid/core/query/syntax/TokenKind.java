@@ -3,8 +3,8 @@ package io.ibid.core.query.syntax;
 import java.util.Locale;
 
 /**
- * What a token is. Words of the language come first, the hard-reserved ones before {@link #WORD}; the rest of them are
- * names wherever a name may stand.
+ * The kinds of tokens. The keywords come first, and the reserved ones first among them. The other keywords are also
+ * valid names.
  */
 public enum TokenKind {
     ALL(true),
@@ -137,7 +137,7 @@ public enum TokenKind {
     UNNEST(false),
     UPDATE_LOCAL_DIFF(false),
 
-    /** A bare name that is no word of the language. */
+    /** A bare name that is not a keyword. */
     WORD("identifier"),
     /** A name in backticks. */
     QUOTED_NAME("identifier"),
@@ -145,7 +145,7 @@ public enum TokenKind {
     INTEGER_LITERAL("number"),
     HEX_LITERAL("number"),
     FLOAT_LITERAL("number"),
-    /** A directive comment at a place where directives count. */
+    /** A directive comment at a position where directives apply. */
     DIRECTIVE("directive"),
 
     STAR("*"),
@@ -179,7 +179,7 @@ public enum TokenKind {
     private final boolean word;
     private final String text;
 
-    /** A word of the language. */
+    /** Creates a keyword. */
     TokenKind(boolean reserved) {
         this.reserved = reserved;
         this.word = true;
@@ -192,22 +192,22 @@ public enum TokenKind {
         this.text = text;
     }
 
-    /** Whether this is a word of the language, reserved or not. */
+    /** Returns whether this is a keyword, reserved or not. */
     public boolean isKeyword() {
         return word;
     }
 
-    /** Whether this word cannot be a name without backticks. */
+    /** Returns whether this keyword cannot be a name without backticks. */
     public boolean isReserved() {
         return reserved;
     }
 
-    /** Whether a token of this kind can be a name. */
+    /** Returns whether a token of this kind can be a name. */
     public boolean isName() {
         return this == WORD || this == QUOTED_NAME || (word && !reserved);
     }
 
-    /** How messages call it. */
+    /** Returns the kind's name in messages. */
     public String text() {
         return text;
     }

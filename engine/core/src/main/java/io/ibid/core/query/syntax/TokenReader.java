@@ -8,7 +8,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads tokens one after another and says what is wrong with the one at hand. */
+/** Reads tokens one after another, and builds the errors about the current token. */
 final class TokenReader {
     private static final int SHOWN_MAX = 40;
 
@@ -19,7 +19,7 @@ final class TokenReader {
     private final int nestingMax;
     private int index;
 
-    /** @param nestingMax how many levels deep those who read may go */
+    /** @param nestingMax the deepest nesting that the parsers may accept */
     TokenReader(String text, boolean withPlaces, int nestingMax) {
         this.nestingMax = nestingMax;
         this.text = text;
@@ -32,12 +32,12 @@ final class TokenReader {
         return tokens.kind(index);
     }
 
-    /** The kind of the token that many places ahead; END_OF_TEXT beyond the end. */
+    /** Returns the kind of the token that many positions ahead, or END_OF_TEXT beyond the end. */
     TokenKind kind(int ahead) {
         return tokens.kind(Math.min(index + ahead, tokens.size() - 1));
     }
 
-    /** The place of the current token as the tree keeps it. */
+    /** Returns the offset of the current token, as the tree stores it. */
     int at() {
         return withPlaces ? tokens.start(index) : 0;
     }
@@ -68,7 +68,7 @@ final class TokenReader {
         }
     }
 
-    /** @param remedy what to write by those who meant something else, when they did not */
+    /** @param remedy is added to the error, for an author who meant another construct */
     void expect(TokenKind kind, String remedy) {
         if (!accept(kind)) {
             throw error("expected " + kind.text() + ", found " + found() + "; " + remedy);
@@ -80,8 +80,8 @@ final class TokenReader {
     }
 
     /**
-     * Whether a value begins that many places ahead, and nothing that continues with a field before it, as a minus or a
-     * bracket would. Names and parameters count.
+     * Returns whether a value, a name or a parameter begins that many tokens ahead. A minus or a bracket does not
+     * count, because it could continue a preceding field.
      */
     boolean isValue(int ahead) {
         return switch (kind(ahead)) {
@@ -102,7 +102,7 @@ final class TokenReader {
         };
     }
 
-    /** Whether a parameter begins that many places ahead: a colon directly before a word. */
+    /** Returns whether a parameter, which is a colon directly before a word, begins that many tokens ahead. */
     boolean isParameter(int ahead) {
         TokenKind next = kind(ahead + 1);
         return kind(ahead) == TokenKind.COLON
@@ -118,7 +118,7 @@ final class TokenReader {
         return anyWord();
     }
 
-    /** Reads a name where nothing else can stand, so that reserved words are names too. */
+    /** Reads a name at a position where only a name is possible, so that reserved words are accepted too. */
     String freeName() {
         if (!isName() && !kind().isKeyword()) {
             throw expected("identifier");
@@ -126,9 +126,7 @@ final class TokenReader {
         return anyWord();
     }
 
-    /**
-     * Reads the name behind a dot. A reserved word is one when it stands right there; else it begins what comes next.
-     */
+    /** Reads the name after a dot. A reserved word counts as a name only if it follows the dot without a space. */
     String member() {
         boolean adjacent = index > 0 && tokens.end(index - 1) == tokens.start(index);
         return adjacent ? freeName() : name();
@@ -147,7 +145,7 @@ final class TokenReader {
         return path(name());
     }
 
-    /** Reads the rest of a path behind its first name. */
+    /** Reads the rest of a path after its first name. */
     List<String> path(String head) {
         if (!is(TokenKind.DOT)) {
             return List.of(head);
@@ -175,7 +173,7 @@ final class TokenReader {
         return literals.string(tokens.start(at), tokens.end(at));
     }
 
-    /** Reads a string that is one character. */
+    /** Reads a string of exactly one character. */
     int character() {
         if (is(TokenKind.STRING_LITERAL)) {
             String text = literals.string(tokens.start(index), tokens.end(index));
@@ -201,12 +199,12 @@ final class TokenReader {
         return new Command.Directive(at, text.substring(start + 3, block ? end - 2 : end));
     }
 
-    /** Whether the current token is exactly this text; tells {@code =} from {@code ==}. */
+    /** Returns whether the current token is exactly this string, which distinguishes {@code =} from {@code ==}. */
     boolean reads(String exact) {
         return tokens.end(index) - tokens.start(index) == exact.length() && text.startsWith(exact, tokens.start(index));
     }
 
-    /** Whether the current token is this word in any case, bare or in quotes. */
+    /** Returns whether the current token is this word, ignoring case, either bare or in quotes. */
     boolean readsWord(String word) {
         int quotes = is(TokenKind.STRING_LITERAL) ? 1 : 0;
         int start = tokens.start(index) + quotes;
@@ -239,7 +237,8 @@ final class TokenReader {
     }
 
     /**
-     * The refusal of what follows a statement; the word before it may be a mistyped clause that was taken for an alias.
+     * Returns the error for tokens after the end of a statement. The previous word may be a mistyped clause that was
+     * read as an alias.
      */
     QueryException expectedEnd(int aliasIndex) {
         if (aliasIndex == index - 1 && aliasIndex > 0) {
@@ -256,12 +255,12 @@ final class TokenReader {
         return text.substring(tokens.start(at), tokens.end(at));
     }
 
-    /** The number of the current token. */
+    /** Returns the index of the current token. */
     int index() {
         return index;
     }
 
-    /** Refuses a statement that is nested deeper than this reader allows. */
+    /** Rejects a statement that is nested deeper than this reader allows. */
     void requireLevels(int levels) {
         if (QueryThreshold.STATEMENT_NESTING_LEVELS.observe(levels > nestingMax)) {
             throw error(Parser.tooDeep(nestingMax));
@@ -276,7 +275,10 @@ final class TokenReader {
         return QueryException.at(QUERY_UNSUPPORTED, what + " is not supported", text, tokens.start(index));
     }
 
-    /** The refusal of {@code USE IDS (...)}, which quotes the parentheses. Ends the reading. */
+    /**
+     * Returns the error for {@code USE IDS (...)}, which quotes the parenthesized list. Parsing cannot continue
+     * afterwards.
+     */
     QueryException parenthesesRefused() {
         int first = index;
         StringBuilder shown = new StringBuilder();

@@ -3,7 +3,7 @@ package io.ibid.core.query.syntax;
 import java.util.Arrays;
 
 /**
- * The tokens of one statement as parallel arrays: kind, first char, one past the last char. The last one is
+ * The tokens of one statement as parallel arrays of kind, start offset and exclusive end offset. The last token is
  * END_OF_TEXT.
  */
 final class Tokens {

@@ -7,13 +7,13 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Scans expressions that need to know each kind of node only once. */
+/** Generic traversals of expressions, so that only this class has to know the children of each kind of node. */
 @SuppressWarnings("ReferenceEquality") // a node that did not change is kept, not copied
 public final class Trees {
 
     private Trees() {}
 
-    /** Whether the expression or anything below it meets the condition. */
+    /** Returns whether the expression or any of its descendants meets the condition. */
     public static boolean any(Expression expression, Predicate<Expression> condition) {
         if (condition.test(expression)) {
             return true;
@@ -23,7 +23,7 @@ public final class Trees {
         return found[0];
     }
 
-    /** Shows the direct children of a node. */
+    /** Visits the direct children of a node. */
     public static void forEachChild(Expression expression, Consumer<Expression> visitor) {
         mapChildren(expression, child -> {
             visitor.accept(child);
@@ -31,7 +31,7 @@ public final class Trees {
         });
     }
 
-    /** The same node over other children; the node itself when all children are the same. */
+    /** Returns the node with its children mapped, or the same instance if no child has changed. */
     public static Expression mapChildren(Expression expression, UnaryOperator<Expression> change) {
         return switch (expression) {
             case Expression.Literal leaf -> leaf;
