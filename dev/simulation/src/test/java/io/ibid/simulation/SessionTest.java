@@ -2,10 +2,15 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -284,5 +289,44 @@ class SessionTest extends SessionFixture {
         for (int i = 0; i < 40; i++) {
             assertThat(Lab.field(to, "cars", "car" + i, "text")).hasSize(20_000);
         }
+    }
+
+    @Test
+    void a_session_that_ends_while_its_side_channels_open_closes_them_all() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of());
+        SyncEngine sync = Lab.process(device).database().sync();
+        List<String> events = new ArrayList<>();
+        SideChannel stopping = new SideChannel() {
+            @Override
+            public ChannelId id() {
+                return ChannelId.LOSSES;
+            }
+
+            @Override
+            public Handler open(ChannelLink link) {
+                events.add("open");
+                sync.stop();
+                return new Handler() {
+                    @Override
+                    public void received(byte[] frame) {
+                        events.add("received");
+                    }
+
+                    @Override
+                    public void closed() {
+                        events.add("closed");
+                    }
+                };
+            }
+        };
+        sync.addSideChannel(stopping);
+        sync.addSideChannel(stopping);
+        sync.connect(server.address());
+        lab.run(1_000);
+
+        assertThat(events).containsExactly("open", "open", "closed", "closed");
     }
 }

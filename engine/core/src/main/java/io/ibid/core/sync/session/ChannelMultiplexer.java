@@ -40,9 +40,14 @@ final class ChannelMultiplexer {
     /** Opens all side channels once the handshake is complete. If one fails, {@link #close} closes those before it. */
     void open(Session session, RemotePeer peer) {
         ChannelLink link = new SessionLink(host, session, peer);
-        handlers = new ArrayList<>(channels.size());
-        for (SideChannel channel : channels) {
-            handlers.add(channel.open(link));
+        List<SideChannel.Handler> opened = new ArrayList<>(channels.size());
+        try {
+            channels.forEach(channel -> opened.add(channel.open(link)));
+        } finally {
+            handlers = opened;
+        }
+        if (session.isEnded()) {
+            close(); // the session has ended while a channel was opening
         }
     }
 
