@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
@@ -170,6 +172,29 @@ class BreakingLinkTest extends SessionFixture {
                 .noneMatch(message -> message instanceof Message.Forget
                         || (message instanceof Message.Resume resume
                                 && !resume.evicted().isEmpty()));
+    }
+
+    /** The device presents its rejected token in every session, because only the end of the backfill replaces it. */
+    @Test
+    void a_backfill_after_a_wider_login_resumes_without_another_reconciliation() {
+        start(Link.SLOW, MENU, OPEN_ORDERS);
+        server.logIn(Grant.SERVER);
+        logIn(Permissions.parse("{\"read\": {\"queriesByCollection\": {\"menu\": [\"true\"]}}}"));
+        List<String> orders = insertOrders(server, 2_000, 1, 1);
+        sync();
+        logIn(Permissions.ALL);
+        runSession();
+        assertThat(lab.labels()).contains("RESET", "RECON", "CHUNK");
+
+        awaitWithin(2_000 * DOCUMENT_BYTES, () -> {
+            assertThat(lab.labels()).contains("RESET").doesNotContain("RECON");
+            return hasAll(device, orders);
+        });
+    }
+
+    private void logIn(Permissions permissions) {
+        device.logIn(new Grant("anna", permissions, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        lab.run(1_000);
     }
 
     @ParameterizedTest

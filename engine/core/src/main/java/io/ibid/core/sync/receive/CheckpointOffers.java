@@ -63,9 +63,8 @@ final class CheckpointOffers {
             Predicate<SortedSet<QueryKey>> mayResume) {
         ListBudget budget = new ListBudget(config);
         for (InterruptedLane lane : interrupted) {
-            boolean isValid = lane.isLive()
-                    ? follows(lane, token)
-                    : mayResume.test(lane.queries()) && isUnfinished(lane.queries(), token);
+            boolean isValid =
+                    lane.isLive() ? follows(lane, token) : mayResume.test(lane.queries()) && mayBeNeeded(lane, token);
             if (isValid && offers.size() < Limits.LANES - 1 && fitsIntoResume(lane, budget)) {
                 offer(lane);
             } else {
@@ -93,6 +92,12 @@ final class CheckpointOffers {
     private boolean isUnfinished(SortedSet<QueryKey> backfill, @Nullable ResumeToken token) {
         return !queries.idsOf(backfill).isEmpty()
                 && (token == null || !token.complete().containsAll(backfill));
+    }
+
+    /** A backfill that is not older than the token may follow a RESET of that token, which the sender will repeat. */
+    private boolean mayBeNeeded(InterruptedLane backfill, @Nullable ResumeToken token) {
+        boolean mayFollowReset = token != null && backfill.checkpoint().readAt() >= token.commit();
+        return isUnfinished(backfill.queries(), mayFollowReset ? null : token);
     }
 
     /** RESUME is one message, and must name every document that has to be sent again. */

@@ -200,7 +200,10 @@ public final class Sender {
                 reopened.subscriptions().addAll(subscriptions.withoutLane());
                 openLane(reopened, snapshot);
             } else if (!repeatsCompleteQuery(resume)) {
-                resumeBackfills(resume.backfills(), snapshot);
+                resumeBackfills(resume.backfills(), 1, snapshot);
+            } else if (remote.resumesTransfers() && !context.setAside().isFindingUnlisted()) {
+                // The remote peer presents its rejected token in every session, until the backfill replaces it.
+                resumeBackfills(resume.backfills(), subscriptions.withoutLane().size(), snapshot);
             }
             if (!subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
@@ -293,14 +296,18 @@ public final class Sender {
      * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the
      * remote peer offers. The subscriptions of a backfill that cannot be resumed stay without a lane, and start like
      * new ones.
+     *
+     * @param membersMin a backfill with fewer subscriptions is not resumed
      */
-    private void resumeBackfills(List<Message.BackfillOffer> offered, Published snapshot) {
+    private void resumeBackfills(List<Message.BackfillOffer> offered, int membersMin, Published snapshot) {
         for (int i = 0; i < offered.size(); i++) {
             Message.BackfillOffer backfill = offered.get(i);
             List<RemoteSubscription> members = subscriptions.withoutLane().stream()
                     .filter(subscription -> backfill.queries().contains(subscription.id()))
                     .toList();
-            if (members.size() == backfill.queries().size() && mayResume(backfill, members, snapshot)) {
+            if (members.size() == backfill.queries().size()
+                    && members.size() >= membersMin
+                    && mayResume(backfill, members, snapshot)) {
                 SendLane lane = lanes.allocateBackfill();
                 members.forEach(RemoteSubscription::resumeBackfill);
                 lane.subscriptions().addAll(members);
