@@ -37,36 +37,60 @@ class ParsedMessagesTest {
         lab.run(1_000);
     }
 
+    /** The sender needs no knowledge of the limit, so this also holds for a sender of an earlier release. */
     @Test
     void a_document_arrives_if_its_values_fit_and_is_otherwise_set_aside() {
         insert("fits", 400_000);
         assertThat(Lab.knows(server, "cars", "fits")).isTrue();
-        assertThat(lab.errors()).isEmpty();
 
         insert("exceeds", 450_000);
         assertThat(Lab.knows(server, "cars", "exceeds")).isFalse();
-        assertThat(lab.errors().getFirst())
-                .startsWith(
-                        "LIMIT CHUNK was rejected: the values in one message need more memory than the limit of 32 MiB");
         assertThat(account(MemoryUse.SYNC_MESSAGES).usedBytes()).isZero();
 
         insert("later", 300_000);
-        lab.run(60_000);
         assertThat(Lab.knows(server, "cars", "later")).isTrue();
-        assertThat(List.of(device, server))
-                .allSatisfy(peer -> assertThat(setAside(peer)).containsExactly(Value.of("documentNeedsTooMuchMemory")));
+        assertThat(lab.errors()).isEmpty();
+        assertBothSetOneAside();
 
-        lab.sent.clear();
-        Lab.process(device).database().sync().stop();
-        Lab.process(device).database().sync().start();
-        lab.run(10_000);
-        assertThat(lab.errors()).noneMatch(error -> error.startsWith("LIMIT"));
-        assertThat(setAside(device)).hasSize(1);
+        int bytesOfNextSession = lab.bytesWhile(() -> {
+            Lab.process(device).database().sync().stop();
+            Lab.process(device).database().sync().start();
+            lab.run(10_000);
+        });
+        assertThat(bytesOfNextSession).isLessThan(5_000);
+        assertBothSetOneAside();
+
+        server.die(false);
+        lab.start(server, List.of());
+        lab.run(20_000);
+        assertBothSetOneAside();
 
         lab.write(device, transaction -> Lab.set(transaction, "cars", "exceeds", "tags", "few"));
         lab.run(5_000);
         assertThat(Lab.field(server, "cars", "exceeds", "tags")).isEqualTo("few");
         assertThat(setAside(device)).isEmpty();
+    }
+
+    @Test
+    void the_entries_around_a_skipped_one_use_the_names_that_it_has_defined() {
+        lab.write(device, transaction -> {
+            Lab.insert(transaction, "cars", "a", "before", 1);
+            Lab.insert(transaction, "cars", "b", "color", "red", "tags", strings(450_000), "wheels", 4);
+            Lab.insert(transaction, "cars", "c", "before", 2, "color", "blue", "wheels", 3);
+        });
+        lab.run(2_000);
+
+        assertThat(lab.errors()).isEmpty();
+        assertBothSetOneAside();
+        assertThat(Lab.field(server, "cars", "a", "before")).isEqualTo("1");
+        assertThat(List.of("before", "color", "wheels"))
+                .map(field -> Lab.field(server, "cars", "c", field))
+                .containsExactly("2", "blue", "3");
+    }
+
+    private void assertBothSetOneAside() {
+        assertThat(List.of(device, server))
+                .allSatisfy(peer -> assertThat(setAside(peer)).containsExactly(Value.of("documentNeedsTooMuchMemory")));
     }
 
     private static List<Value> setAside(SimulatedPeer peer) {

@@ -39,6 +39,22 @@ public final class CborReader {
         return depth;
     }
 
+    /** Passes over the next value without allocating memory for it. Checks only the lengths. */
+    public void discard() {
+        for (long left = 1; left > 0; left--) {
+            int initial = in.u8();
+            int info = initial & 0x1f;
+            switch (initial >> 5) {
+                case CborWriter.UNSIGNED, CborWriter.NEGATIVE -> argument(info);
+                case CborWriter.BYTES, CborWriter.TEXT -> in.skip(length(info, 1));
+                case CborWriter.ARRAY -> left += length(info, 1);
+                case CborWriter.MAP -> left += 2L * length(info, 2);
+                case CborWriter.TAG -> throw malformed("Tags are not supported");
+                default -> in.skip(info < 24 ? 0 : 1 << (info - 24));
+            }
+        }
+    }
+
     Value value(int depth) {
         int initial = in.u8();
         int info = initial & 0x1f;

@@ -42,6 +42,11 @@ public interface Reception {
         return false;
     }
 
+    /** Whether the sender's entry of this version was too large to parse, so that requesting it again is useless. */
+    default boolean exceedsMemory(DocumentKey key, VersionVector version) {
+        return false;
+    }
+
     /** Whether an authority of this database has signed the version. */
     default boolean isSigned(DocumentKey key, Delta signedForm, VersionSignature signature) {
         return false;

@@ -18,6 +18,7 @@ public final class Refusals {
         CLOCK("its timestamp is too far ahead of the local clock"),
         PERMISSION("the remote peer may not write it"),
         BOUNDS("the merged document would have too many writers or separate writes"),
+        MEMORY("its values need more memory than this peer has for one message"),
         /** This is no fault: changes that were in flight still arrive after a subscription is cancelled. */
         SUBSCRIPTION("no subscription selects it");
 

@@ -128,7 +128,7 @@ final class UnitDecision {
     }
 
     /**
-     * Rejects the delta if its sender may not write the document or its time is too far ahead. Returns whether it did.
+     * Rejects the delta if its sender may not write the document, its version is too large, or its time is too far ahead. Returns whether it did.
      */
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
@@ -140,6 +140,10 @@ final class UnitDecision {
             } else {
                 refuseUnreadable(staged, refused);
             }
+            return true;
+        }
+        if (unit.reception().exceedsMemory(key, vv) && !staged.floor().isAtMost(head.vv(key))) {
+            refuse(staged, head.vv(key), new Refusals.Refused(Refusals.Reason.MEMORY, 0, Refusals.NEVER));
             return true;
         }
         if (head.isAcceptable(vv)) {

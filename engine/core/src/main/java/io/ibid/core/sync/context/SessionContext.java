@@ -27,12 +27,6 @@ public interface SessionContext {
      */
     boolean isCrowded();
 
-    /**
-     * The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has
-     * announced a limit.
-     */
-    long remoteEntryMemoryBytes();
-
     /** How far the remote peer may be ahead of what we have staged. */
     default long creditBytes(SyncConfig config) {
         return Math.min(config.creditBytes(), profile().creditBytes());

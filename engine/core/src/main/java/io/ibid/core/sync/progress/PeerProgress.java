@@ -9,8 +9,13 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.Message;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerProgress {
     private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
+
+    /** More than a list of set-aside documents holds. */
+    private static final int SKIPPED_VERSIONS_MAX = 10_000;
 
     /**
      * The position of one outgoing lane.
@@ -74,10 +82,10 @@ public final class PeerProgress {
     private int interruptedReconciliations;
 
     /**
-     * Whether a message of the peer has exceeded one of our limits. Later sessions then announce our memory for an
-     * entry. Not stored.
+     * The versions from this peer whose entries needed too much memory. The set is replaced on change. It is not
+     * stored, since the next process may have a larger heap. A version that is missing here is requested again.
      */
-    private boolean hasExceededLimit;
+    private Set<ContentHash> skippedVersions = Collections.emptySet();
 
     /** Null unless a round is due or unfinished. */
     private @Nullable AntiEntropyRound antiEntropy;
@@ -330,12 +338,21 @@ public final class PeerProgress {
 
     // ---- documents that do not sync
 
-    public boolean hasExceededLimit() {
-        return hasExceededLimit;
+    /** Returns an immutable set, which any thread may read. */
+    public Set<ContentHash> skippedVersions() {
+        return skippedVersions;
     }
 
-    public void onLimitExceeded() {
-        hasExceededLimit = true;
+    /** Remembers the versions of those entries that were {@linkplain Message.Entry#isSkipped skipped}. */
+    public void noteSkipped(List<Message.Entry> entries) {
+        for (Message.Entry entry : entries) {
+            if (entry.isSkipped()) {
+                Set<ContentHash> more =
+                        new TreeSet<>(skippedVersions.size() < SKIPPED_VERSIONS_MAX ? skippedVersions : List.of());
+                more.add(ContentHash.of(entry.key(), entry.delta().vv()));
+                skippedVersions = more;
+            }
+        }
     }
 
     public SetAside setAside() {

@@ -13,9 +13,11 @@ import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ final class AcceptancePolicy implements Reception {
     private final VersionVerifier verifier;
     private final boolean isServer;
     private final boolean resurrects;
+    private final Set<ContentHash> skippedVersions;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
     /** Whether some sender has completed the query for all collections. */
@@ -52,6 +55,7 @@ final class AcceptancePolicy implements Reception {
         access = host.access();
         remote = context.remote();
         verifier = host.verifier();
+        skippedVersions = context.progress().skippedVersions();
         isServer = access.serves(remote);
         resurrects = host.tombstones().resurrects() || remote.resurrects();
         hasEverything = complete.contains(QueryKey.EVERYTHING);
@@ -72,6 +76,11 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean admitsSigned(DocumentKey key) {
         return access.mayRead(remote, key) && access.mayReceive(key);
+    }
+
+    @Override
+    public boolean exceedsMemory(DocumentKey key, VersionVector version) {
+        return !skippedVersions.isEmpty() && skippedVersions.contains(ContentHash.of(key, version));
     }
 
     @Override

@@ -139,6 +139,7 @@ final class IncomingSetAside {
             case CLOCK -> SetAsideReason.CLOCK;
             case PERMISSION -> SetAsideReason.PERMISSION;
             case BOUNDS -> SetAsideReason.BOUNDS;
+            case MEMORY -> SetAsideReason.MEMORY;
             case SUBSCRIPTION -> throw new AssertionError("an unwanted document is listed as refused");
         };
     }
@@ -150,6 +151,10 @@ final class IncomingSetAside {
         } else {
             SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
             notice.documents().forEach(key -> entries.put(key, new SetAsideList.Entry(reason, SetAsideList.NO_MARK)));
+            if (reason == SetAsideReason.UNKNOWN) {
+                // A sender of an earlier release does not know the reason that we have given it.
+                entries.keySet().removeAll(list().documents().keySet());
+            }
             setList(list().with(entries));
         }
     }

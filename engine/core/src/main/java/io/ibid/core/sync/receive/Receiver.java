@@ -356,7 +356,7 @@ public final class Receiver {
     public void on(Message.Chunk chunk) {
         ReceiveLane lane = lanes.get(chunk.lane(), "CHUNK");
         tokens.updateTags(chunk.tags());
-        lane.stage(chunk, tokens.tags());
+        stage(lane, chunk);
         if (chunk.lane() != ReceiveLanes.LIVE) {
             reconciliation.onBackfillProgress();
         }
@@ -369,11 +369,16 @@ public final class Receiver {
         ReceiveLane lane = lanes.get(reuse.lane(), "REUSE");
         if (reuse.isPiece()) {
             List<Message.Entry> entries = in.supplyPiece(reuse.lane(), reusable.takePiece(reuse.index()));
-            lane.stage(new Message.Chunk(reuse.lane(), 0, reuse.readAt(), Message.NO_TAGS, 0, entries), tokens.tags());
+            stage(lane, new Message.Chunk(reuse.lane(), 0, reuse.readAt(), Message.NO_TAGS, 0, entries));
         } else {
             lane.reuse(reusable.takeRun(reuse.index()), reuse.readAt());
         }
         progressive.applyNextBatch();
+    }
+
+    private void stage(ReceiveLane lane, Message.Chunk chunk) {
+        context.progress().noteSkipped(chunk.entries());
+        lane.stage(chunk, tokens.tags());
     }
 
     /** @param arrivedUpTo our commit up to which the remote peer had received our changes when it sent the CUT */

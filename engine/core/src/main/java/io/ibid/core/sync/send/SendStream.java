@@ -8,6 +8,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.settings.SyncScope;
+import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.decision.WriteRightsHistory;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -139,6 +140,12 @@ final class SendStream {
         Handover.Offer offer;
         try (Published snapshot = context.published()) {
             offer = handover.offer(snapshot, record);
+            if (offer.sendsStored()
+                    && handover.isForbidden(record.key())
+                    && OwnChanges.areOfEarlierUsers(snapshot.image(), record)) {
+                // A refused document does not stay set aside in this case, so only the tag makes a wider login send it.
+                context.tags().include(record.key().collection());
+            }
         }
         if (offer.signedForm() != null) {
             writeDelta(
@@ -228,9 +235,7 @@ final class SendStream {
         PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record, shapes());
-        if (plain != null
-                && EntryBounds.surelyFits(
-                        plain, record.sizeBytes(), context.session().remoteEntryMemoryBytes())) {
+        if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
             buffer.append(key, plain, signature);
             onWritten(key);
             return true;
@@ -244,11 +249,7 @@ final class SendStream {
         int recordBytes = isDigest ? 0 : record.sizeBytes();
         SetAsideReason violation = EntryBounds.violation(
                 key, delta, recordBytes, context.remote().supportsLargeVectors(), signature.length);
-        if (violation == null
-                && EntryBounds.exceedsMemory(
-                        key, delta, recordBytes, context.session().remoteEntryMemoryBytes())) {
-            violation = SetAsideReason.MEMORY;
-        }
+
         if (violation != null) {
             context.setAside().addUnsendable(record, violation);
             return false;

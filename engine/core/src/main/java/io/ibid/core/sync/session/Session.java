@@ -152,9 +152,7 @@ public final class Session implements Link.Handler, SessionContext {
             body.run();
             flush();
         } catch (ProtocolException e) {
-            if (e.fault() == FaultCode.LIMIT && isOpen()) {
-                progress().onLimitExceeded();
-            }
+
             failing(e.failure());
             fail(e.fault(), String.valueOf(e.getMessage()));
             if (e.fault().isViolation()) {
@@ -387,10 +385,7 @@ public final class Session implements Link.Handler, SessionContext {
                 new Receiver(host, owner.receivers(), this, peer, key, in),
                 host.progress(peer));
         phase = phase.transitionTo(Phase.OPEN, this);
-        if (progress().hasExceededLimit()) {
-            // The remaining eighth is for the other entries that end in the same CHUNK.
-            out.addEntryMemory(parsed.limitBytes() - parsed.limitBytes() / 8);
-        }
+
         receiver().start();
         announcePowerProfile();
         sideChannels.open(this, peer);
@@ -522,11 +517,6 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public LinkProfile profile() {
         return link.profile();
-    }
-
-    @Override
-    public long remoteEntryMemoryBytes() {
-        return in.entryMemoryBytes();
     }
 
     @Override

@@ -25,10 +25,15 @@ public record ContentHash(long high, long low) implements Comparable<ContentHash
         return new ContentHash(digest.fixed64(), digest.fixed64());
     }
 
-    /** A short hash of one version of a document, by which a sender notices where a staged run of entries may begin. */
-    public static int ofVersion(DocumentKey key, VersionVector vv) {
+    /** Returns the hash that names one version of a document. */
+    public static ContentHash of(DocumentKey key, VersionVector vv) {
         byte[] version = version(new ByteWriter(), key, vv).toByteArray();
-        return (int) (of(version, 0, version.length).high >>> Integer.SIZE);
+        return of(version, 0, version.length);
+    }
+
+    /** Returns a short hash of one version, by which a sender notices where a staged run of entries may begin. */
+    public static int ofVersion(DocumentKey key, VersionVector vv) {
+        return (int) (of(key, vv).high >>> Integer.SIZE);
     }
 
     private static ByteWriter version(ByteWriter out, DocumentKey key, VersionVector vv) {

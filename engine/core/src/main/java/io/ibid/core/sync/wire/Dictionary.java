@@ -6,6 +6,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,13 @@ final class Dictionary<T> {
             return reap;
         }
 
+        Document copy() {
+            Document copy = new Document(key);
+            copy.vv = vv;
+            copy.reap = reap;
+            return copy;
+        }
+
         void remember(VersionVector sentVv, VersionVector sentReap) {
             boolean isSmall = !SyncThreshold.DICTIONARY_VECTOR_ACTORS.isExceededBy(sentVv.size());
             vv = isSmall ? sentVv : VersionVector.EMPTY;
@@ -59,6 +67,16 @@ final class Dictionary<T> {
 
     Dictionary(SyncThreshold size) {
         this.size = size;
+    }
+
+    /** Returns a reader's dictionary with the same numbers, and with copies of the values. */
+    Dictionary<T> copy(UnaryOperator<T> copyValue) {
+        Dictionary<T> copy = new Dictionary<>(size);
+        for (int number = 1; number <= used; number++) {
+            copy.add(copyValue.apply(get(number)));
+        }
+        copy.next = next;
+        return copy;
     }
 
     /** For the writer. Returns 0 if the value has no number. */

@@ -17,17 +17,32 @@ final class DictionaryReader {
     static final int ACTOR_BYTES = 48;
 
     private final ParseBudget budget;
-    private final Dictionary<Actor> actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Dictionary<String> collections = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Dictionary<Path> paths = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Dictionary<Dictionary.Document> documents = new Dictionary<>(SyncThreshold.DICTIONARY_DOCUMENTS);
+    private final Dictionary<Actor> actors;
+    private final Dictionary<String> collections;
+    private final Dictionary<Path> paths;
+    private final Dictionary<Dictionary.Document> documents;
     private long previousHlc;
     private long previousFloor;
 
     DictionaryReader(long firstHlc, ParseBudget budget) {
         this.budget = budget;
+        this.actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+        this.collections = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+        this.paths = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+        this.documents = new Dictionary<>(SyncThreshold.DICTIONARY_DOCUMENTS);
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
+    }
+
+    /** Copies the reader's state, so that the same bytes can be read again. */
+    DictionaryReader(DictionaryReader original) {
+        this.budget = original.budget;
+        this.actors = original.actors.copy(actor -> actor);
+        this.collections = original.collections.copy(collection -> collection);
+        this.paths = original.paths.copy(path -> path);
+        this.documents = original.documents.copy(Dictionary.Document::copy);
+        this.previousHlc = original.previousHlc;
+        this.previousFloor = original.previousFloor;
     }
 
     /** Pays for the message that is being read. */

@@ -4,12 +4,8 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.ParseBudget;
-import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the entries that a reader would reject, before anything of them is written to a lane. Stateless. */
@@ -25,9 +21,6 @@ public final class EntryBounds {
 
     /** How many times its stored size a value may take in CBOR. */
     private static final int VALUE_GROWTH = 4;
-
-    /** The most memory that a reader is charged for one byte of an entry. */
-    private static final int MEMORY_PER_BYTE = 80;
 
     private EntryBounds() {}
 
@@ -47,16 +40,16 @@ public final class EntryBounds {
     }
 
     /**
-     * Whether every reader with this memory accepts the document. If that is not certain, the other checks decide on
+     * Whether every reader accepts the document. If that is not certain, the other checks decide on
      * its delta.
      */
-    public static boolean surelyFits(PlainFields document, int recordBytes, long memoryBytes) {
+    public static boolean surelyFits(PlainFields document, int recordBytes) {
         long pathChars = document.shape().pathChars();
         long cells = document.dots().length;
         return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
                 && cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
                 && bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes)
-                        <= Math.min(SyncThreshold.ENTRY_BYTES.value(), memoryBytes / MEMORY_PER_BYTE);
+                        <= SyncThreshold.ENTRY_BYTES.value();
     }
 
     private static long bytesAtMost(long pathChars, long items, int recordBytes) {
@@ -83,21 +76,6 @@ public final class EntryBounds {
         }
         // In a lane's fuller dictionaries each number may take one more byte.
         return SyncThreshold.ENTRY_BYTES.isExceededBy(encodeAlone(key, delta).size() + 3 * items + signatureBytes);
-    }
-
-    /** Whether a reader needs more than this memory for the values of a delta that has no {@link #violation}. */
-    public static boolean exceedsMemory(DocumentKey key, Delta delta, int recordBytes, long memoryBytes) {
-        if (memoryBytes == Long.MAX_VALUE
-                || MEMORY_PER_BYTE * bytesAtMost(pathChars(delta), items(delta), recordBytes) <= memoryBytes) {
-            return false;
-        }
-        EntryReader reader = new EntryReader(new DictionaryReader(0, ParseBudget.upTo("the entry", memoryBytes)));
-        try {
-            reader.read(List.of(new ByteReader(encodeAlone(key, delta).toByteArray())));
-            return false;
-        } catch (ParseLimitException exceeded) {
-            return true;
-        }
     }
 
     private static ByteWriter encodeAlone(DocumentKey key, Delta delta) {

@@ -19,10 +19,12 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.CborReader;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,8 +35,11 @@ final class EntryReader {
     /** The memory of an entry, a cell or an epoch, without its values and its path. */
     private static final int ITEM_BYTES = 96;
 
-    private final DictionaryReader dictionaries;
+    /** No byte of an entry is charged more memory than this. A slot of two bytes can name a long path. */
+    private static final int MEMORY_PER_BYTE = 256;
+
     private final ParseBudget budget;
+    private DictionaryReader dictionaries;
     private Dot previousDot = Dot.ZERO;
 
     /** Null until an entry of the present CHUNK starts like a plain document. */
@@ -47,23 +52,53 @@ final class EntryReader {
         this.budget = dictionaries.budget();
     }
 
-    /** Reads the entries that end in one CHUNK. */
+    /**
+     * Reads the entries that end in one CHUNK. If their values exceed the limit of the budget, the largest entry is
+     * {@linkplain Message.Entry#isSkipped skipped}.
+     */
     List<Message.Entry> read(List<ByteReader> bodies) {
         chunkBytes = 0;
         for (ByteReader body : bodies) {
             chunkBytes += body.remaining();
         }
+        if (chunkBytes <= budget.limitBytes() / MEMORY_PER_BYTE) {
+            return readAll(bodies, -1);
+        }
+        DictionaryReader before = new DictionaryReader(dictionaries);
+        long usedBefore = budget.usedBytes();
+        try {
+            return readAll(bodies.stream().map(EntryReader::duplicate).toList(), -1);
+        } catch (ParseLimitException exceeded) {
+            if (exceeded.isTemporary()) {
+                throw exceeded;
+            }
+            budget.refund(budget.usedBytes() - usedBefore);
+            dictionaries = before;
+            plainSlots = null;
+            ByteReader largest = Collections.max(bodies, Comparator.comparingInt(ByteReader::remaining));
+            chunkBytes -= largest.remaining();
+            return readAll(bodies, bodies.indexOf(largest));
+        }
+    }
+
+    private static ByteReader duplicate(ByteReader in) {
+        return new ByteReader(in.buffer(), in.position(), in.position() + in.remaining());
+    }
+
+    /** @param skipped the index of the entry to skip; -1 for none */
+    private List<Message.Entry> readAll(List<ByteReader> bodies, int skipped) {
         List<Message.Entry> entries = new ArrayList<>(bodies.size());
         for (ByteReader body : bodies) {
-            entries.add(body.peek() == EntryWriter.SIGNED ? readSigned(body) : read(body));
+            boolean skips = entries.size() == skipped;
+            entries.add(body.peek() == EntryWriter.SIGNED ? readSigned(body, skips) : read(body, skips));
         }
         plainSlots = null;
         return entries;
     }
 
-    private Message.Entry readSigned(ByteReader in) {
+    private Message.Entry readSigned(ByteReader in, boolean skips) {
         VersionSignature signature = VersionSignature.decode(in.skip(1).blob());
-        Message.Entry entry = read(in);
+        Message.Entry entry = read(in, skips);
         PlainDocument plain = entry.plain();
         if (!signature.fits(plain == null ? entry.delta().vv() : plain.vv())) {
             throw new ProtocolException("CHUNK with a signature that does not fit its entry");
@@ -71,7 +106,7 @@ final class EntryReader {
         return entry.withSignature(signature);
     }
 
-    private Message.Entry read(ByteReader in) {
+    private Message.Entry read(ByteReader in, boolean skips) {
         int head = in.u8();
         int kind = head & EntryWriter.KIND_MASK;
         if (head > 0x7f || kind > EntryWriter.KIND_DIGEST) {
@@ -96,6 +131,11 @@ final class EntryReader {
             return new Message.Entry(document.key(), Delta.digest(vv).requireValid());
         }
         VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? knownReap : knownReap.join(dictionaries.vector(in));
+        if (skips) {
+            skipContent(in, head, knownVv);
+            document.remember(vv, reap);
+            return Message.Entry.skipped(document.key(), vv);
+        }
         SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
         int size = in.count(1);
         boolean mayBePlain = (head & ~EntryWriter.IS_FRESH) == EntryWriter.KIND_DELTA && reap.isEmpty();
@@ -250,5 +290,46 @@ final class EntryReader {
             return new Hint(fields);
         }
         throw new ProtocolException("CHUNK with a routing hint that is not an object");
+    }
+
+    /** Reads the rest of an entry only as far as the dictionaries need it, and keeps nothing. */
+    private void skipContent(ByteReader in, int head, VersionVector knownVv) {
+        long used = budget.usedBytes();
+        for (int left = (head & EntryWriter.HAS_EPOCHS) == 0 ? 0 : in.count(3); left > 0; left--) {
+            dictionaries.path(in);
+            dictionaries.dot(in);
+            budget.refund(budget.usedBytes() - used);
+        }
+        for (int left = in.count(1); left > 0; left--) {
+            skipSlot(in);
+            budget.refund(budget.usedBytes() - used);
+        }
+        if ((head & EntryWriter.HAS_FLOOR) != 0) {
+            floor(in, knownVv);
+        }
+        if ((head & EntryWriter.HAS_HINT) != 0) {
+            new CborReader(in, budget).discard();
+        }
+        in.expectEnd();
+    }
+
+    private void skipSlot(ByteReader in) {
+        int tag = in.u8();
+        int rank = tag & EntryWriter.RANK_MASK;
+        FieldType type =
+                rank == 0 ? null : CellCodec.key(dictionaries.path(in), rank).type();
+        boolean hasOneCell = (tag & EntryWriter.ONE_CELL) != 0;
+        for (int left = hasOneCell ? 1 : in.count(3); left > 0; left--) {
+            Dot dot = hasOneCell ? dot(in, tag) : dictionaries.dot(in);
+            boolean isTomb = hasOneCell ? (tag & EntryWriter.ONE_TOMB) != 0 : in.u8() == EntryWriter.CELL_TOMB;
+            if (isTomb || type == null || type == FieldType.MAP) {
+                continue;
+            }
+            if (type == FieldType.COUNTER) {
+                content(in, type, dot);
+            } else {
+                new CborReader(in, budget).discard();
+            }
+        }
     }
 }

@@ -38,8 +38,6 @@ public final class FrameReader {
     private long previousRevision;
     private long previousForgetSeen;
 
-    private long entryMemoryBytes = Long.MAX_VALUE;
-
     /** For a HELLO, and for an observer of a session. */
     public FrameReader() {
         this(ParseBudget.unlimited());
@@ -155,8 +153,6 @@ public final class FrameReader {
                 keepaliveFactor = isInBackground ? keepaliveFactor : Math.max(keepaliveFactor, factor);
             } else if (number == MessageType.BACKGROUND && length == 1) {
                 isInBackground = in.u8() != 0;
-            } else if (number == MessageType.ENTRY_MEMORY && length == Long.BYTES) {
-                entryMemoryBytes = Math.max(in.fixed64(), SyncThreshold.ENTRY_BYTES.value());
             } else {
                 in.skip(length);
             }
@@ -173,14 +169,6 @@ public final class FrameReader {
     /** Whether the remote peer has last reported the background profile. */
     public boolean isInBackground() {
         return isInBackground;
-    }
-
-    /**
-     * The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has
-     * announced a limit.
-     */
-    public long entryMemoryBytes() {
-        return entryMemoryBytes;
     }
 
     private Message read(MessageType type) {

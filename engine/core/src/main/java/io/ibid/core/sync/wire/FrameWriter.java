@@ -177,13 +177,6 @@ public final class FrameWriter {
         out.u8(MessageType.BACKGROUND).blob(new byte[] {(byte) (isInBackground ? 1 : 0)});
     }
 
-    /** See {@link FrameReader#entryMemoryBytes}. */
-    public void addEntryMemory(long bytes) {
-        beginFrame();
-        out.u8(MessageType.ENTRY_MEMORY)
-                .blob(new ByteWriter(Long.BYTES).fixed64(bytes).toByteArray());
-    }
-
     private void beginFrame() {
         if (out.size() == 0) {
             out.u8(CHANNEL).u8(VERSION | (isFresh ? FRESH_DICTIONARIES : 0));

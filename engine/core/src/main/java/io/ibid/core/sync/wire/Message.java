@@ -335,24 +335,36 @@ public sealed interface Message {
         private final @Nullable Delta delta;
         private final @Nullable PlainDocument plain;
         private final @Nullable VersionSignature signature;
+        private final boolean isSkipped;
 
         public Entry(DocumentKey key, Delta delta) {
-            this(key, delta, null, null);
+            this(key, delta, null, null, false);
         }
 
         Entry(DocumentKey key, PlainDocument plain) {
-            this(key, null, plain, null);
+            this(key, null, plain, null, false);
         }
 
         private Entry(
                 DocumentKey key,
                 @Nullable Delta delta,
                 @Nullable PlainDocument plain,
-                @Nullable VersionSignature signature) {
+                @Nullable VersionSignature signature,
+                boolean isSkipped) {
             this.key = key;
             this.delta = delta;
             this.plain = plain;
             this.signature = signature;
+            this.isSkipped = isSkipped;
+        }
+
+        static Entry skipped(DocumentKey key, VersionVector vv) {
+            return new Entry(key, Delta.digest(vv).requireValid(), null, null, true);
+        }
+
+        /** Whether the entry's values needed more memory than a message may take. Its delta is then only a digest. */
+        public boolean isSkipped() {
+            return isSkipped;
         }
 
         public DocumentKey key() {
@@ -365,7 +377,7 @@ public sealed interface Message {
         }
 
         public Entry withSignature(@Nullable VersionSignature byServer) {
-            return new Entry(key, delta, plain, byServer);
+            return new Entry(key, delta, plain, byServer, isSkipped);
         }
 
         /** Decodes a plain document at each call. */

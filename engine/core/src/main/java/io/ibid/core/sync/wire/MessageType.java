@@ -44,9 +44,6 @@ enum MessageType {
     /** Whether the peer runs in the background profile. A hint like {@link #KEEPALIVE_FACTOR}. */
     static final int BACKGROUND = 0x8c;
 
-    /** The memory that the values of one entry may take at the peer. A hint like {@link #KEEPALIVE_FACTOR}. */
-    static final int ENTRY_MEMORY = 0x96;
-
     static final int RESUME_TOKEN = 0x01;
     static final int RESUME_TAGS = 0x02;
     static final int RESUME_EVICTED = 0x04;

@@ -9,7 +9,9 @@ import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.ParseBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -307,6 +309,36 @@ class FrameTest {
         writer.lane(0).signed(new VersionSignature(new byte[2], other).encode()).append(entry.key(), delta);
         assertThatThrownBy(() -> flush(writer, reader, 0, 1 << 14, received))
                 .hasMessageContaining("a signature that does not fit its entry");
+    }
+
+    @Test
+    void a_skipped_entry_of_any_shape_leaves_the_dictionaries_in_step() {
+        Histories histories = new Histories(7);
+        FrameWriter writer = greeting();
+        for (int i = 0; i < 300; i++) {
+            writer.lane(0).append(SampleMessages.key("c", "d" + i % 3), histories.next());
+        }
+        ByteReader stream = new ByteReader(writer.lane(0).take(Integer.MAX_VALUE));
+        EntryReader whole = new EntryReader(new DictionaryReader(SampleMessages.HLC, ParseBudget.unlimited()));
+        ParseBudget budget = ParseBudget.upTo("one message", 1_500);
+        EntryReader limited = new EntryReader(new DictionaryReader(SampleMessages.HLC, budget));
+        List<Boolean> skipped = new ArrayList<>();
+        while (stream.remaining() > 0) {
+            byte[] body = stream.blob();
+            Message.Entry expected = whole.read(List.of(new ByteReader(body))).getFirst();
+            Message.Entry entry = limited.read(List.of(new ByteReader(body))).getFirst();
+            budget.close();
+
+            skipped.add(entry.isSkipped());
+            assertThat(entry)
+                    .isEqualTo(
+                            entry.isSkipped()
+                                    ? new Message.Entry(
+                                            expected.key(),
+                                            Delta.digest(expected.delta().vv()))
+                                    : expected);
+        }
+        assertThat(skipped).containsSubsequence(true, false, true, false);
     }
 
     @Test
