@@ -9,12 +9,14 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.image.DeliveredEvictions.Totals;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
@@ -288,6 +290,30 @@ class RestoredServerTest {
         assertThat(Lab.head(shop.till)).isEqualTo(head);
     }
 
+    /** With more evictions than RESUME can name, the server drops its token until a unit of the till replaces it. */
+    @Test
+    void a_server_that_keeps_dropping_its_token_gets_the_copies_only_once() {
+        try (Tuning.Scope none =
+                Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 0).install()) {
+            shop.finishAndEvict("2");
+            shop.disconnect();
+            shop.lab.write(shop.server, t -> Lab.evict(t, "orders", "1"));
+            shop.connect();
+            long head = Lab.head(shop.till);
+            assertThat(shop.lab.commits)
+                    .as("the first session without a token")
+                    .anyMatch(commit ->
+                            commit.startsWith(shop.server.address() + " unit") && commit.contains("orders/1"));
+
+            shop.disconnect();
+            shop.lab.write(shop.server, t -> Lab.evict(t, "orders", "2"));
+            shop.connect();
+
+            assertThat(shop.done("2")).isEqualTo("nothing");
+            assertThat(Lab.head(shop.till)).isEqualTo(head);
+        }
+    }
+
     @Test
     void a_document_that_the_till_has_only_received_is_not_kept() {
         shop.evict("1");
@@ -490,6 +516,46 @@ class RestoredServerTest {
         shop.lab.run(2 * MINUTE_MS);
         assertThat(losses(shop.till)).containsExactly("2");
         assertThat(losses(shop.server)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_stored_order_that_the_next_user_may_not_write_is_listed_and_waits_for_a_login_that_may(boolean isNoticed) {
+        shop.finish("in the backup");
+        shop.backUp();
+        shop.finish("2");
+        shop.restore(isNoticed);
+        shop.logIn("b", "{\"read\": {\"everything\": true}}");
+        shop.connect();
+        shop.lab.run(10_000);
+
+        assertThat(losses(shop.till)).containsExactly("2");
+        assertThat(database(shop.till).sync().status().undeliveredWork()).isEmpty();
+        assertThat(database(shop.till).sync().peers().all())
+                .map(PeerProgress::syncedUpTo)
+                .containsExactly(Lab.head(shop.till));
+
+        shop.till.die(false);
+        shop.fixture.start(shop.till);
+        shop.connect();
+        shop.logIn("a", "{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}");
+        assertThat(shop.done("2")).isEqualTo("1");
+    }
+
+    @Test
+    void a_stored_order_that_its_author_may_no_longer_write_is_undelivered_again() {
+        shop.finish("2");
+        shop.restore(false);
+        shop.logIn("a", "{\"read\": {\"everything\": true}}");
+        shop.connect();
+        shop.lab.run(10_000);
+        assertThat(database(shop.till).sync().status().undeliveredWork())
+                .map(Undelivered::reason)
+                .containsExactly("permissionDenied");
+
+        shop.logIn("a", "{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}");
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertListed();
     }
 
     @Test

@@ -459,7 +459,7 @@ public final class ShopOracle {
                     || writes.stream()
                             .anyMatch(write -> write.device() == device.number()
                                     && write.user.equals(user)
-                                    && (!hasReached(SERVER, write) || lacksContent(write)));
+                                    && (!hasReached(SERVER, write) || lacksContent(write) || isSilentlyLost(write)));
         }
     }
 
@@ -491,7 +491,9 @@ public final class ShopOracle {
                 throw new Violation("I16", "the server lacks " + write + ", or its content");
             }
         }
-        writes.forEach(this::requireBackOrListed);
+        if (restored.get(SERVER)) {
+            writes.forEach(write -> oracle.shares().count("I21", mustSurviveRestore(write)));
+        }
         photos.forEach((name, bytes) -> {
             byte[] stored = peers.get(SERVER).blobs().content(name);
             if (stored != null && !Arrays.equals(stored, bytes)) {
@@ -500,20 +502,31 @@ public final class ShopOracle {
         });
     }
 
-    private void requireBackOrListed(Write write) {
+    /** Returns the first write that a restored server has lost and that its device does not list; null for none. */
+    public @Nullable Violation silentlyLost() {
+        return writes.stream()
+                .filter(this::isSilentlyLost)
+                .map(write -> new Violation("I21", "the server has lost " + write + ", and that peer does not list it"))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean mustSurviveRestore(Write write) {
         // A device whose files fill up or are salvaged keeps nothing of its delivered evictions.
-        boolean isKept =
-                !restored.get(write.device()) && peers.get(write.device()).files() == null;
-        if (!restored.get(SERVER) || !oracle.shares().count("I21", isOwed(write) && isKept)) {
-            return;
+        return isOwed(write)
+                && !restored.get(write.device())
+                && peers.get(write.device()).files() == null;
+    }
+
+    private boolean isSilentlyLost(Write write) {
+        if (!restored.get(SERVER) || !mustSurviveRestore(write)) {
+            return false;
         }
         try (Published state = published(peers.get(SERVER))) {
             Record record = state.record(write.key);
-            if ((record == null || !record.vv().covers(write.dot()))
+            return (record == null || !record.vv().covers(write.dot()))
                     && !evictedByServer.containsKey(write.key)
-                    && !isListed(peers.get(write.device()), write.key)) {
-                throw new Violation("I21", "the server has lost " + write + ", and that peer does not list it");
-            }
+                    && !isListed(peers.get(write.device()), write.key);
         }
     }
 

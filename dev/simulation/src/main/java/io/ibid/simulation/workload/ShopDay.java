@@ -277,6 +277,7 @@ public final class ShopDay {
             await(oracle::undelivered);
             await(() -> oracle.retained(waiting));
         }
+        await(oracle::silentlyLost);
     }
 
     /** Every user who lacks a right gets all. Returns whether there was one. */

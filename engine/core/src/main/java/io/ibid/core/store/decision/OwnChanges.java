@@ -11,6 +11,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -60,6 +61,15 @@ public final class OwnChanges {
         // Until a restored store's inherited commits are delivered, any event may be from one of its former actors.
         long commit = Math.max(newestOwnCommit(record, entry), inheritedUpTo());
         return commit > 0 && !delivery.isSettled(record, commit);
+    }
+
+    /**
+     * Whether this store has changed the document, but only before the present user came. A change of user hides all
+     * undelivered work, so these changes were delivered at that time.
+     */
+    public static boolean areOfEarlierUsers(Image image, Record record) {
+        long commit = ChangeValue.of(image, record).lastOwnCommit(record);
+        return commit > 0 && commit <= LoginTable.presentSince(image);
     }
 
     /** Visits the undelivered documents and tombstones of the users' collections, until the visitor returns false. */

@@ -1,6 +1,10 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -20,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
 
 /**
  * The sender's half of setting documents aside during one session. A document is set aside when the remote peer refuses
@@ -30,6 +35,8 @@ import java.util.function.Predicate;
  * only.
  */
 final class OutgoingSetAside {
+    private static final Logger log = Logs.of(OutgoingSetAside.class);
+
     /** In place of a lane: a CUT has closed the unit that carries the document. */
     private static final int CLOSED = -1;
 
@@ -103,6 +110,10 @@ final class OutgoingSetAside {
         return isFindingUnlisted;
     }
 
+    boolean isFindingUnlisted() {
+        return isFindingUnlisted;
+    }
+
     /**
      * Clears the documents that the remote peer no longer wants or may no longer read, and returns the others for a
      * retry.
@@ -128,6 +139,7 @@ final class OutgoingSetAside {
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
         List<DocumentKey> changed = new ArrayList<>();
         List<DocumentKey> unlisted = new ArrayList<>();
+        List<DocumentKey> lost = new ArrayList<>();
         try (Published now = host.published()) {
             for (Message.Refusal refusal : refused.documents()) {
                 DocumentKey key = refusal.key();
@@ -138,6 +150,8 @@ final class OutgoingSetAside {
                     entries.put(key, entry(refusal.reason(), record));
                     if (record.commit() > lastCut || ofOthers.contains(key)) {
                         changed.add(key);
+                    } else if (refusal.reason() == SetAsideReason.PERMISSION && isLostByServer(key, now)) {
+                        lost.add(key);
                     }
                 }
             }
@@ -146,6 +160,7 @@ final class OutgoingSetAside {
                 null, unlisted.stream().filter(ofOthers::contains).toList()));
         add(entries, refused.isTruncated());
         progress.setSetAside(progress.setAside().withHeardReport(refused.report()));
+        listLosses(lost);
         host.misdated()
                 .onRefused(refused.documents().stream()
                         .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
@@ -157,6 +172,46 @@ final class OutgoingSetAside {
     private boolean mayBeMeant(Record record, Published now) {
         return !remote.storeId().equals(now.origin(record.key()))
                 && (isListed(record.key()) || record.commit() > progress.acknowledged());
+    }
+
+    /** Whether a server's refusal of the document shows that the server has lost the work of an earlier user. */
+    private boolean isLostByServer(DocumentKey key, Published now) {
+        Record record = now.record(key);
+        return remote.isServer()
+                && record != null
+                && now.retained().get(key) == null
+                && OwnChanges.areOfEarlierUsers(now.image(), record);
+    }
+
+    /**
+     * Moves the documents from this list to {@code system:losses}, so that they do not count as the present user's
+     * work. Their collections have filter tags, so a login that may write the documents sends them again.
+     */
+    private void listLosses(List<DocumentKey> documents) {
+        if (documents.isEmpty()) {
+            return;
+        }
+        Loss loss = new Loss(
+                Loss.SERVER_ROLLBACK,
+                "The server " + remote.peerKey() + " lacks a change that an earlier user has made on this device, and"
+                        + " the present login may not write the document. A login that may write it sends it again,"
+                        + " unless it is evicted first.");
+        log.warn("{} See system:losses", loss.detail());
+        List<Loss> losses = documents.stream().map(loss::withDocument).toList();
+        host.writer().submit(head -> head.addLosses(losses), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn("Listing the losses failed, and is retried in the next session: {}", cause.getMessage());
+            } else {
+                session.event(() -> clearLost(documents));
+            }
+        });
+    }
+
+    private void clearLost(List<DocumentKey> documents) {
+        try (Published now = host.published()) {
+            // The present user may have changed a document meanwhile.
+            documents.stream().filter(key -> isLostByServer(key, now)).forEach(this::clearSoon);
+        }
     }
 
     /**
