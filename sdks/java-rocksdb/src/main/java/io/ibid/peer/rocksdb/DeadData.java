@@ -24,6 +24,8 @@ final class DeadData {
     /** The resolution of the estimate: no slice is larger than the store divided by this. */
     private static final int SLICES = 32;
 
+    private static final int PARTS_OF_SLICE = 4;
+
     private static final KeyNumbers KEYS = new KeyNumbers(64);
 
     /** The bytes that an SST file adds to a key and its value: sequence number, kind and lengths. */
@@ -46,25 +48,45 @@ final class DeadData {
     private final long sliceBytes;
     private final List<Span> slices = new ArrayList<>();
 
-    private DeadData(RocksDB database, long storeBytes) {
+    private DeadData(RocksDB database, long sliceBytes) {
         this.database = database;
-        this.sliceBytes = Math.max(storeBytes / SLICES, 4 * DiskThreshold.RECLAIM_SAMPLE_BYTES.value());
+        this.sliceBytes = sliceBytes;
     }
 
     /** Returns the spans in which a compaction is worthwhile, in key order. */
     static List<Span> find(RocksDB database, long storeBytes) throws RocksDBException {
-        DeadData search = new DeadData(database, storeBytes);
-        search.split(BigInteger.ZERO, KEYS.last(), storeBytes);
+        long sampleBytes = DiskThreshold.RECLAIM_SAMPLE_BYTES.value();
+        long sliceBytes = Math.max(storeBytes / SLICES, 4 * sampleBytes);
+        List<Span> slices =
+                new DeadData(database, sliceBytes).measure(new Span(BigInteger.ZERO, KEYS.last(), storeBytes, 0));
         List<Span> dead = new ArrayList<>();
-        for (Span slice : search.slices) {
-            int percent = search.deadPercent(slice);
-            if (DiskThreshold.RECLAIM_DEAD_PERCENT.isReachedBy(percent)) {
-                Span span = new Span(slice.from, slice.to, slice.bytes, slice.bytes * percent / 100);
-                boolean isAdjacent = !dead.isEmpty() && dead.getLast().to.equals(span.from);
-                dead.add(isAdjacent ? join(dead.removeLast(), span) : span);
+        for (int i = 0; i < slices.size(); i++) {
+            Span slice = slices.get(i);
+            // Dead data that begins in the middle of a slice lies behind the sample, so that slice is cut finer.
+            boolean precedesDeadData = slice.deadBytes == 0 && i + 1 < slices.size() && slices.get(i + 1).deadBytes > 0;
+            List<Span> parts = precedesDeadData
+                    ? new DeadData(database, sliceBytes / PARTS_OF_SLICE).measure(slice)
+                    : List.of(slice);
+            for (Span part : parts) {
+                if (part.deadBytes > 0) {
+                    boolean isAdjacent = !dead.isEmpty() && dead.getLast().to.equals(part.from);
+                    dead.add(isAdjacent ? join(dead.removeLast(), part) : part);
+                }
             }
         }
         return dead;
+    }
+
+    /** Cuts the range into slices. A slice with too little dead data for a compaction counts as having none. */
+    private List<Span> measure(Span range) throws RocksDBException {
+        split(range.from, range.to, range.bytes);
+        List<Span> measured = new ArrayList<>();
+        for (Span slice : slices) {
+            int percent = deadPercent(slice);
+            long deadBytes = DiskThreshold.RECLAIM_DEAD_PERCENT.isReachedBy(percent) ? slice.bytes * percent / 100 : 0;
+            measured.add(new Span(slice.from, slice.to, slice.bytes, deadBytes));
+        }
+        return measured;
     }
 
     private static Span join(Span left, Span right) {

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  *
  * <p>Its first line is about RocksDB's manifest. RocksDB mistakes a truncated manifest for an older state of the store,
  * and deletes the SST files that it does not name: all documents, at worst. The line is updated before the journal
- * drops any entry that the SST files hold. It is followed by the position at which the journal began, and by a line for
- * each journal file.
+ * drops any entry that the SST files hold. It is followed by the position at which the journal began, the position up
+ * to which it was fsynced, and a line for each journal file.
  */
 final class FileLengths implements Journal.Lengths {
     private static final String FILE = "ibid_manifest";
@@ -36,12 +36,14 @@ final class FileLengths implements Journal.Lengths {
     private static final Pattern JOURNAL_LINE = Pattern.compile("(journal-[0-9]+\\.wal)" + LENGTH);
 
     private static final Pattern BEGIN_LINE = Pattern.compile("begin" + LENGTH);
+    private static final Pattern SYNCED_LINE = Pattern.compile("synced" + LENGTH);
 
     private final Path directory;
     private final SortedMap<String, Long> journal = new TreeMap<>();
     private String manifest = "";
     private long manifestBytes;
     private long begin = -1;
+    private long syncedEnd;
     /** Whether the last write has failed, so that the file may differ from these fields. */
     private boolean isStale;
 
@@ -92,6 +94,10 @@ final class FileLengths implements Journal.Lengths {
             begin = Long.parseLong(line.group(1));
             at = line.end();
         }
+        if (line.usePattern(SYNCED_LINE).region(at, text.length()).lookingAt()) {
+            syncedEnd = Long.parseLong(line.group(1));
+            at = line.end();
+        }
         for (; at < text.length(); at = line.end()) {
             if (!line.usePattern(JOURNAL_LINE).region(at, text.length()).lookingAt()) {
                 return false;
@@ -126,6 +132,17 @@ final class FileLengths implements Journal.Lengths {
     }
 
     @Override
+    public synchronized long syncedEnd() {
+        return syncedEnd;
+    }
+
+    @Override
+    public synchronized void noteSyncedEnd(long position) throws IOException {
+        syncedEnd = position;
+        write();
+    }
+
+    @Override
     public synchronized Map<String, Long> noted() {
         return new TreeMap<>(journal);
     }
@@ -153,6 +170,9 @@ final class FileLengths implements Journal.Lengths {
         StringBuilder lines = new StringBuilder(line(manifest, manifestBytes));
         if (begin >= 0 && !journal.isEmpty()) {
             lines.append(line("begin", begin));
+        }
+        if (!journal.isEmpty()) {
+            lines.append(line("synced", syncedEnd));
         }
         journal.forEach((name, length) -> lines.append(line(name, length)));
         byte[] text = lines.toString().getBytes(StandardCharsets.ISO_8859_1);

@@ -195,6 +195,11 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     @Override
+    public void recordSyncedEnd() throws IOException {
+        journal.recordSyncedEnd();
+    }
+
+    @Override
     public long journalBytes() {
         return lengths.noted().values().stream().mapToLong(Long::longValue).sum();
     }

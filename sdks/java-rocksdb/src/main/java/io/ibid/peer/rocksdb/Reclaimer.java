@@ -39,6 +39,7 @@ final class Reclaimer implements AutoCloseable {
     private final long tableFileBytes;
     private final LongSupplier journalBytes;
     private final Runnable checkpoint;
+    private final Runnable afterDelay;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-reclaim"), new ThreadPoolExecutor.DiscardPolicy());
     private final FlushOptions inBackground =
@@ -58,13 +59,23 @@ final class Reclaimer implements AutoCloseable {
      */
     private volatile long pinningSnapshot = NO_SNAPSHOT;
 
-    /** @param checkpoint flushes the memtable and deletes the journal */
-    Reclaimer(Path directory, RocksDB database, Settings settings, LongSupplier journalBytes, Runnable checkpoint) {
+    /**
+     * @param checkpoint flushes the memtable and deletes the journal
+     * @param afterDelay runs whenever the timer has expired, also while the store is busy
+     */
+    Reclaimer(
+            Path directory,
+            RocksDB database,
+            Settings settings,
+            LongSupplier journalBytes,
+            Runnable checkpoint,
+            Runnable afterDelay) {
         this.directory = directory;
         this.database = database;
         this.tableFileBytes = settings.tableFileBytes;
         this.journalBytes = journalBytes;
         this.checkpoint = checkpoint;
+        this.afterDelay = afterDelay;
         thread.setKeepAliveTime(1, TimeUnit.MINUTES);
         thread.allowCoreThreadTimeOut(true);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -94,6 +105,11 @@ final class Reclaimer implements AutoCloseable {
      * removals.
      */
     void afterWrite() {
+        setTimer();
+    }
+
+    /** The journal's length and end count only once they are fsynced, which may be after the write's timer. */
+    void afterSync() {
         setTimer();
     }
 
@@ -135,6 +151,7 @@ final class Reclaimer implements AutoCloseable {
         } else {
             reclaim();
         }
+        afterDelay.run();
     }
 
     private void reclaim() {

@@ -135,7 +135,8 @@ public final class RocksStorage implements Storage {
             pinned.close();
             throw cause instanceof IOException e ? Failures.of(this.directory, "open", e) : (RuntimeException) cause;
         }
-        reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
+        reclaimer = new Reclaimer(
+                this.directory, database, settings, writes::journalBytes, this::checkpoint, this::recordSyncedEnd);
         reclaimer.opened();
         merges = new MergeDeferral(
                 this.directory, database, reclaimer::execute, settings.options.disableAutoCompactions());
@@ -244,6 +245,7 @@ public final class RocksStorage implements Storage {
     public void sync() {
         change(() -> {
             writes.sync();
+            reclaimer.afterSync();
             folder.verify();
         });
     }
@@ -311,6 +313,16 @@ public final class RocksStorage implements Storage {
             folder.requireInPlace();
             writes.checkpoint();
         });
+    }
+
+    /** Runs outside the gate too. A failure only leaves an older record, so it is logged and stops no writer. */
+    private void recordSyncedEnd() {
+        try {
+            folder.requireInPlace();
+            writes.recordSyncedEnd();
+        } catch (IOException | IbidException cause) {
+            LOG.warn("Recording the end of the journal of the store {} failed: {}", directory, cause.getMessage());
+        }
     }
 
     interface Work {
@@ -453,6 +465,7 @@ public final class RocksStorage implements Storage {
                 throw cause;
             }
             LOG.warn("The store {} keeps its journal: {}", directory, cause.getMessage());
+            recordSyncedEnd();
             return;
         }
         eraser.finish();

@@ -76,7 +76,8 @@ final class StorageSalvage {
         }
         boolean areTablesWhole = !report.hasLosses();
         Journal.Replay replay = (entry, behind) -> replay(BatchForm.read(entry), areTablesWhole);
-        Journal.salvage(new DiskFolder(directory), lengths.noted(), false, position, replay, report);
+        Journal.salvage(
+                new DiskFolder(directory), lengths.noted(), false, lengths.syncedEnd(), position, replay, report);
         if (Eraser.isPendingIn(directory)) {
             report.keepNoFiles();
         }

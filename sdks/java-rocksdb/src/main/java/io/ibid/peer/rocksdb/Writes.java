@@ -35,6 +35,9 @@ interface Writes extends Closeable {
         return List.of();
     }
 
+    /** See {@link io.ibid.core.storage.journal.Journal#recordSyncedEnd}. */
+    default void recordSyncedEnd() throws IOException {}
+
     /** Returns the journal's size on disk. */
     long journalBytes();
 

@@ -70,6 +70,12 @@ public final class Journal implements AutoCloseable {
             return -1;
         }
 
+        /** Returns the last position given to {@link #noteSyncedEnd}, or 0. The noted files must reach it. */
+        long syncedEnd();
+
+        /** Records durably that all entries before this position were fsynced. */
+        void noteSyncedEnd(long position) throws IOException;
+
         /** Records durably that a file has this length. Costs nothing when that is known already. */
         void note(String file, long length) throws IOException;
 
@@ -133,6 +139,9 @@ public final class Journal implements AutoCloseable {
     /** Everything before this position is on disk. */
     private volatile long durable;
 
+    /** The position that the last fsync of this process has reached, or 0. */
+    private volatile long syncedEnd;
+
     private volatile List<String> doubts = List.of();
     private volatile boolean hasDoubtMarks;
     private volatile long syncs;
@@ -164,6 +173,7 @@ public final class Journal implements AutoCloseable {
                 folder, home.lengths().noted(), home.lengths().areComplete(), settled);
         recovery.requireWhole();
         recovery.checkAge(home.lengths().noted().keySet(), home.lengths().begin());
+        recovery.checkEnd(home.lengths().noted().keySet(), home.lengths().syncedEnd());
         for (String file : recovery.doubts().keySet()) {
             KeptFiles.keep(folder, file, folder);
         }
@@ -201,17 +211,20 @@ public final class Journal implements AutoCloseable {
      *
      * @param lengths as {@link Lengths#noted}
      * @param areComplete as {@link Lengths#areComplete}
+     * @param syncedEnd as {@link Lengths#syncedEnd}
      * @return a position behind all that was ever written
      */
     public static long salvage(
             Folder folder,
             Map<String, Long> lengths,
             boolean areComplete,
+            long syncedEnd,
             long position,
             Replay replay,
             DamageReport report)
             throws IOException {
         JournalRecovery recovery = JournalRecovery.read(folder, lengths, areComplete, position);
+        recovery.checkEnd(lengths.keySet(), syncedEnd);
         recovery.salvage(replay, report);
         DoubtMarks.read(folder).forEach(file -> report.lose(DoubtMarks.sentence(file)));
         return Math.max(Block.boundary(position), recovery.behind());
@@ -317,12 +330,25 @@ public final class Journal implements AutoCloseable {
                 }
                 home.lengths().note(segment.name(), force(segment));
                 durable = behind;
+                syncedEnd = behind;
                 syncs++;
                 if (hasDoubtMarks) {
                     DoubtMarks.delete(folder);
                     hasDoubtMarks = false;
                 }
             }
+        }
+    }
+
+    /**
+     * Records outside the journal how far its entries are durable. Otherwise a recovery cannot tell last commits that
+     * were wiped from commits that were never written. This costs an fsync, so the storage calls it in the background
+     * some time after a write, and never for a commit.
+     */
+    public void recordSyncedEnd() throws IOException {
+        long position = syncedEnd;
+        if (position > home.lengths().syncedEnd() && !home.lengths().noted().isEmpty()) {
+            home.lengths().noteSyncedEnd(position);
         }
     }
 

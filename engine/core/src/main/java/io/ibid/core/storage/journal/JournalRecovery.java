@@ -7,6 +7,7 @@ import io.ibid.core.storage.file.FlippedBit;
 import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry,
  * which is a torn write or a damaged last commit; a file of another history, which a restore has left; and a file that
- * is blank, or may be an older version.
+ * is blank, lacks commits that were recorded as fsynced, or may be an older version.
  */
 final class JournalRecovery {
     /** A torn write spoils a page at most. */
@@ -194,6 +195,18 @@ final class JournalRecovery {
         if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
             noted.forEach(file -> add(doubts, file, OUTDATED));
         }
+    }
+
+    /**
+     * Adds a doubt if the entries end before a position that was recorded as fsynced, unless another finding explains
+     * that. New entries continue behind that position, so that the doubt does not recur.
+     */
+    void checkEnd(Set<String> noted, long syncedEnd) {
+        long end = Math.max(Block.boundary(position), firstMissing(position) * Block.CONTENT_BYTES);
+        if (end < syncedEnd && faults.isEmpty() && Collections.disjoint(noted, doubts.keySet())) {
+            noted.forEach(file -> add(doubts, file, "may lack its last commits: the journal ends too early"));
+        }
+        behind = Math.max(behind, syncedEnd / Block.CONTENT_BYTES);
     }
 
     private static String damagedAt(long offset) {

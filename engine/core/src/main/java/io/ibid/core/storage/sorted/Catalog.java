@@ -129,6 +129,16 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     }
 
     @Override
+    public long syncedEnd() {
+        return manifest.syncedEnd();
+    }
+
+    @Override
+    public void noteSyncedEnd(long position) throws IOException {
+        update(old -> old.withSyncedEnd(position));
+    }
+
+    @Override
     public void note(String file, long length) throws IOException {
         if (length > noted().getOrDefault(file, 0L)) {
             update(old -> old.withJournalLengths(lengths -> lengths.put(file, length)));

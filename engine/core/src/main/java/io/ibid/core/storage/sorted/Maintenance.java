@@ -95,6 +95,11 @@ final class Maintenance {
         scheduleReview();
     }
 
+    /** The journal's length and end count only once they are fsynced, which may be after the write's review. */
+    void onSynced() {
+        scheduleReview();
+    }
+
     void scheduleFlush() {
         flush.schedule(0);
     }
@@ -189,7 +194,7 @@ final class Maintenance {
 
     /**
      * Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes
-     * pause.
+     * pause. Also records how far the journal is fsynced.
      */
     private void review() throws IOException {
         DiskThreshold.RECLAIM_DELAY_MS.expired();
@@ -209,6 +214,7 @@ final class Maintenance {
         } else {
             reclaim();
         }
+        storage.recordSyncedEnd();
     }
 
     private long journalBytes() {

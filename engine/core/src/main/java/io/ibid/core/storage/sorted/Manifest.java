@@ -16,33 +16,40 @@ import java.util.function.Consumer;
  * @param flushed the runs hold the journal's entries up to here
  * @param journalLengths the least length of each file of the journal
  * @param isErasing whether removed values have yet to leave the files
+ * @param syncedEnd the journal was fsynced at least up to this position; 0 in the manifests of release 0.3.0
  */
 record Manifest(
         List<Run.Descriptor> runs,
         long lastTable,
         LogPosition flushed,
         NavigableMap<String, Long> journalLengths,
-        boolean isErasing) {
+        boolean isErasing,
+        long syncedEnd) {
 
-    static final Manifest EMPTY = new Manifest(List.of(), 0, LogPosition.START, Collections.emptyNavigableMap(), false);
+    static final Manifest EMPTY =
+            new Manifest(List.of(), 0, LogPosition.START, Collections.emptyNavigableMap(), false, 0);
 
     Manifest withRuns(List<Run> next, long lastNumber) {
         return new Manifest(
-                next.stream().map(Run::descriptor).toList(), lastNumber, flushed, journalLengths, isErasing);
+                next.stream().map(Run::descriptor).toList(), lastNumber, flushed, journalLengths, isErasing, syncedEnd);
     }
 
     Manifest withFlushed(LogPosition next) {
-        return new Manifest(runs, lastTable, next, journalLengths, isErasing);
+        return new Manifest(runs, lastTable, next, journalLengths, isErasing, syncedEnd);
     }
 
     Manifest withJournalLengths(Consumer<NavigableMap<String, Long>> edit) {
         NavigableMap<String, Long> next = new TreeMap<>(journalLengths);
         edit.accept(next);
-        return new Manifest(runs, lastTable, flushed, next, isErasing);
+        return new Manifest(runs, lastTable, flushed, next, isErasing, syncedEnd);
     }
 
     Manifest withErasing(boolean next) {
-        return new Manifest(runs, lastTable, flushed, journalLengths, next);
+        return new Manifest(runs, lastTable, flushed, journalLengths, next, syncedEnd);
+    }
+
+    Manifest withSyncedEnd(long next) {
+        return new Manifest(runs, lastTable, flushed, journalLengths, isErasing, next);
     }
 
     void encode(Encoder out) {
@@ -58,7 +65,7 @@ record Manifest(
         out.number(journalLengths.size());
         journalLengths.forEach((file, length) ->
                 out.string(file.getBytes(StandardCharsets.UTF_8)).number(length));
-        out.number(isErasing ? 1 : 0);
+        out.number(isErasing ? 1 : 0).number(syncedEnd);
     }
 
     static Manifest decode(Decoder in) {
@@ -78,6 +85,6 @@ record Manifest(
         for (int file = in.count(); file > 0; file--) {
             lengths.put(new String(in.string(), StandardCharsets.UTF_8), in.number());
         }
-        return new Manifest(runs, lastTable, flushed, lengths, in.number() != 0);
+        return new Manifest(runs, lastTable, flushed, lengths, in.number() != 0, in.number());
     }
 }

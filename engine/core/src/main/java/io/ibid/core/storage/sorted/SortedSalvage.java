@@ -140,7 +140,7 @@ public final class SortedSalvage {
             throw failure;
         }
         LogPosition start = new LogPosition(behind, options.cipher().newSalt(), 0);
-        manifests.replace(new Manifest(runs, tables.lastNumber(), start, new TreeMap<>(), old.isErasing()));
+        manifests.replace(new Manifest(runs, tables.lastNumber(), start, new TreeMap<>(), old.isErasing(), 0));
     }
 
     private void deleteTablesExcept(List<TableName> earlier, Exception failure) {
@@ -219,7 +219,13 @@ public final class SortedSalvage {
         long behind;
         try {
             behind = Journal.salvage(
-                    folder, lengths, true, flushed.offset(), (entry, end) -> replay(codec, entry, end), report);
+                    folder,
+                    lengths,
+                    true,
+                    newest.manifest().syncedEnd(),
+                    flushed.offset(),
+                    (entry, end) -> replay(codec, entry, end),
+                    report);
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         }

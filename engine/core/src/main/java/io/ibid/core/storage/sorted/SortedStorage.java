@@ -221,6 +221,12 @@ public final class SortedStorage implements Storage {
         }
     }
 
+    void recordSyncedEnd() throws IOException {
+        if (log != null) {
+            log.recordSyncedEnd();
+        }
+    }
+
     /** Gives back the memory that the budget no longer allows. */
     void shrink() throws IOException {
         tables.cache.trim();
@@ -273,6 +279,7 @@ public final class SortedStorage implements Storage {
                     checkpoint();
                 }
             }
+            maintenance.onSynced();
             folder.verify();
         });
     }
@@ -452,6 +459,8 @@ public final class SortedStorage implements Storage {
             tryInBackground(maintenance::finish);
         } else if (!hasFailed && !log.sync()) {
             throw new IOException("an earlier fsync failed");
+        } else {
+            tryInBackground(this::recordSyncedEnd);
         }
     }
 

@@ -139,6 +139,11 @@ final class WriteAheadLog implements AutoCloseable {
         return true;
     }
 
+    /** See {@link Journal#recordSyncedEnd}. May run on any thread. */
+    void recordSyncedEnd() throws IOException {
+        journal.recordSyncedEnd();
+    }
+
     long syncs() {
         return journal.syncs();
     }

@@ -64,6 +64,7 @@ class JournalTest {
         for (int life = 0; life < 4; life++) {
             notebook.open();
             assertThat(notebook.size()).isGreaterThanOrEqualTo(synced);
+            assertThat(notebook.journal.doubts()).noneMatch(doubt -> doubt.contains("ends too early"));
             synced = notebook.size();
             if (random.nextInt(4) == 0) {
                 folder.room = random.nextInt(50_000);
@@ -90,6 +91,7 @@ class JournalTest {
                 } else if (random.nextInt(3) == 0) {
                     notebook.journal.sync();
                     synced = notebook.size();
+                    notebook.journal.recordSyncedEnd();
                 } else {
                     notebook.write(random);
                 }

@@ -25,6 +25,7 @@ final class Notebook implements Journal.Home, Journal.Lengths {
 
     private final Map<String, Long> lengths = new TreeMap<>();
     private long settled;
+    private long syncedEnd;
     Journal journal;
 
     Notebook(Folder folder, long fileBytes) {
@@ -81,6 +82,16 @@ final class Notebook implements Journal.Home, Journal.Lengths {
     @Override
     public Map<String, Long> noted() {
         return lengths;
+    }
+
+    @Override
+    public long syncedEnd() {
+        return syncedEnd;
+    }
+
+    @Override
+    public void noteSyncedEnd(long position) {
+        syncedEnd = position;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +66,20 @@ class DiskSpaceTest {
             assertThat(Folders.bytes(folder)).isGreaterThan(4_000_000);
             Folders.run(database, "DROP INDEX i ON c");
             Folders.awaitAtMost(folder, 2_900_000);
+        }
+    }
+
+    @Test
+    void of_a_journal_whose_fsync_comes_after_the_timer_of_its_write() throws Exception {
+        try (Tuning.Scope scope =
+                        SOON.with(DiskThreshold.MEMTABLE_BYTES, 8 << 20).install();
+                Storage storage = kind.engine().open(folder, Profile.SMALL)) {
+            Batch batch = new Batch();
+            batch.put(new byte[] {1}, new byte[600_000]);
+            storage.write(batch);
+            Thread.sleep(500); // a slow disk
+            storage.sync();
+            Folders.awaitAtMost(folder, 900_000);
         }
     }
 

@@ -11,9 +11,11 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -302,6 +304,44 @@ class SelfSalvageTest {
         Conversion.run(kind.options(till.folder), StoreKind.SORTED_FILES);
         Conversion.run(DatabaseOptions.peer(till.folder, "shop"), StoreKind.ROCKSDB);
         assertLastCommitIsListed();
+    }
+
+    @Test
+    void last_commits_are_listed_if_the_journal_is_replaced_by_an_older_version_of_the_same_run() throws IOException {
+        Path journal;
+        byte[] older;
+        try (Tuning.Scope scope =
+                Tuning.production().with(DiskThreshold.RECLAIM_DELAY_MS, 200).install()) {
+            till.reopen();
+            till.order(0, 3);
+            journal = till.files(".wal").getFirst();
+            older = Files.readAllBytes(journal);
+            till.order(3, 5);
+            // The record is renewed after each write, so the second renewal covers orders 3 and 4.
+            for (int order = 5; order < 7; order++) {
+                String before = manifests();
+                till.order(order, order + 1);
+                Wait.until(() -> !manifests().equals(before));
+            }
+            till.kill();
+        }
+        // The older version is the journal with zeros over its last commits.
+        Files.write(journal, Arrays.copyOf(older, (int) Files.size(journal)));
+        assertLastCommitIsListed();
+        assertThat(till.run(Till.ORDERS)).hasSize(3);
+
+        till.run("DELETE FROM system:losses WHERE true");
+        till.kill();
+        till.open();
+        assertThat(till.run("SELECT * FROM system:losses")).isEmpty();
+    }
+
+    private String manifests() throws IOException {
+        StringBuilder content = new StringBuilder();
+        for (Path file : till.files("ibid_manifest", "manifest-b")) {
+            content.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return content.toString();
     }
 
     private void killAndSpoilLastCommit() throws IOException {
