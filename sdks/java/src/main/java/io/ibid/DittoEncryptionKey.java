@@ -1,7 +1,8 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,8 @@ public final class DittoEncryptionKey {
      */
     public static DittoEncryptionKey raw(byte[] bytes) {
         try {
-            return new DittoEncryptionKey(new EncryptionKey(Objects.requireNonNull(bytes, "bytes")));
+            return new DittoEncryptionKey(
+                    new EncryptionKey(JcaProvider.INSTANCE, Objects.requireNonNull(bytes, "bytes")));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

@@ -3,9 +3,10 @@ package io.ibid;
 import static io.ibid.runtime.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
 
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,8 @@ public final class DittoSmallPeerInfo {
     private static DittoJsonSerializable.ObjectValue read(Path file, DataCipher cipher) {
         if (Files.exists(file)) {
             try {
-                return Metadata.parse(new String(cipher.readFile(file), StandardCharsets.UTF_8), "small peer info");
+                return Metadata.parse(
+                        new String(SealedFile.readWhole(cipher, file), StandardCharsets.UTF_8), "small peer info");
             } catch (IOException | DittoException e) {
                 SdkLog.LOG.warn("Cannot read {}; the small peer info metadata starts empty: {}", file, e.getMessage());
             }
@@ -129,7 +131,7 @@ public final class DittoSmallPeerInfo {
         try {
             Path folder = Objects.requireNonNull(file.getParent());
             DurableDirectory.create(folder);
-            database.cipher().writeFile(file, json);
+            SealedFile.writeWhole(database.cipher(), file, json);
         } catch (IOException e) {
             throw new DittoException.IoException(
                     "io/operation-failed", file + " cannot be written: " + e.getMessage(), e);

@@ -7,14 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.DittoException.EncryptionExceptionReason;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.folder.Salvage;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Planted;
 import java.io.ByteArrayInputStream;
@@ -60,7 +61,8 @@ final class EncryptionTest {
     }
 
     private static DatabaseOptions options(Path folder, int key) {
-        return DatabaseOptions.peer(folder, "app").encryptedWith(new EncryptionKey(keyBytes(key)));
+        return DatabaseOptions.peer(folder, "app")
+                .encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, keyBytes(key)));
     }
 
     private Path folder() {
@@ -336,7 +338,7 @@ final class EncryptionTest {
             while (true) {
                 DittoFactory.changeEncryptionKey(config(folder, 0), key(1));
                 DittoFactory.changeEncryptionKey(config(folder, 1), key(2));
-                KeyChange.reencrypt(options(folder, 2), new EncryptionKey(keyBytes(1)));
+                KeyChange.reencrypt(options(folder, 2), new EncryptionKey(JcaProvider.INSTANCE, keyBytes(1)));
                 KeyChange.decrypt(options(folder, 1));
             }
         }

@@ -1,9 +1,9 @@
 package io.ibid.cli.data;
 
 import io.ibid.cli.options.EncryptionOption;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.FileErrors;

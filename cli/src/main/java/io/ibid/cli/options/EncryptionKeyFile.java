@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ibid.cli.config.SmallFile;
 import io.ibid.cli.terminal.Installation;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class EncryptionKeyFile {
 
     /** Generates the content of a new key file. */
     public static String generate() {
-        return HexFormat.of().formatHex(EncryptionKey.randomBytes(EncryptionKey.BYTES)) + "\n";
+        return HexFormat.of().formatHex(JcaProvider.INSTANCE.randomBytes(EncryptionKey.BYTES)) + "\n";
     }
 
     /** Reads the file once, so it may be a pipe. */
@@ -48,7 +49,7 @@ public final class EncryptionKeyFile {
                     + ": expected 32 random bytes, as they are, as 64 hexadecimal digits or in base64;"
                     + " create a new key with: " + Installation.CURRENT.program() + " keygen --encryption FILE");
         }
-        return new EncryptionKey(key);
+        return new EncryptionKey(JcaProvider.INSTANCE, key);
     }
 
     private static byte @Nullable [] decode(byte[] content) {

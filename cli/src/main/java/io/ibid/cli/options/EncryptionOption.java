@@ -1,7 +1,7 @@
 package io.ibid.cli.options;
 
-import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

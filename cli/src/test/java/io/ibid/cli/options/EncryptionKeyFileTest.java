@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class EncryptionKeyFileTest {
                 (HEX.substring(0, 60) + "\n" + HEX.substring(60) + "\n").getBytes(UTF_8),
                 Base64.getEncoder().encode(KEY),
                 Base64.getUrlEncoder().withoutPadding().encode(KEY))) {
-            assertThat(read(content)).isEqualTo(new EncryptionKey(KEY));
+            assertThat(read(content)).isEqualTo(new EncryptionKey(JcaProvider.INSTANCE, KEY));
         }
     }
 

@@ -1,8 +1,9 @@
 package io.ibid.bench;
 
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,8 @@ public enum StoreVariant {
 
     public DatabaseOptions chosenIn(DatabaseOptions options) {
         byte[] key = key();
-        return kind.chosenIn(key == null ? options : options.encryptedWith(new EncryptionKey(key)));
+        return kind.chosenIn(
+                key == null ? options : options.encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, key)));
     }
 
     /**

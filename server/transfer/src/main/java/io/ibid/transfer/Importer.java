@@ -1,8 +1,8 @@
 package io.ibid.transfer;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.SealedFile;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.CsvSource;

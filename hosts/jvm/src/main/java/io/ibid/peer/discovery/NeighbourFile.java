@@ -9,8 +9,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -127,7 +128,7 @@ public final class NeighbourFile {
                 .build();
         try {
             DurableDirectory.create(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            cipher.writeFile(file, Json.write(json).getBytes(StandardCharsets.UTF_8));
+            SealedFile.writeWhole(cipher, file, Json.write(json).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             log.warn("Cannot save the neighbours in {}; a restart will wait for multicast: {}", file, e.getMessage());
         }
@@ -147,7 +148,7 @@ public final class NeighbourFile {
 
     private static Contents read(Path file, DataCipher cipher) {
         try {
-            if (Json.parse(cipher.readFile(file)) instanceof Value.Struct json
+            if (Json.parse(SealedFile.readWhole(cipher, file)) instanceof Value.Struct json
                     && json.get("port") instanceof Value.Int(long port)
                     && port == (port & 0xffff)
                     && json.get("neighbours") instanceof Value.Array(List<Value> entries)) {

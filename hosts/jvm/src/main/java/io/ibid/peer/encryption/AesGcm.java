@@ -1,6 +1,6 @@
 package io.ibid.peer.encryption;
 
-import static io.ibid.peer.encryption.CipherProvider.TAG_BYTES;
+import static io.ibid.runtime.encryption.CipherProvider.TAG_BYTES;
 
 import io.ibid.core.storage.file.FileCipher;
 import java.nio.ByteBuffer;

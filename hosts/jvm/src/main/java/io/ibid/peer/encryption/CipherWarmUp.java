@@ -1,6 +1,8 @@
 package io.ibid.peer.encryption;
 
 import io.ibid.peer.platform.Threads;
+import io.ibid.runtime.encryption.CipherProvider;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 

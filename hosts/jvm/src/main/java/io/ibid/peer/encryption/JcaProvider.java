@@ -1,6 +1,7 @@
 package io.ibid.peer.encryption;
 
 import io.ibid.core.storage.file.FileCipher;
+import io.ibid.runtime.encryption.CipherProvider;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import javax.crypto.Mac;

@@ -2,6 +2,7 @@ package io.ibid.peer.encryption;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

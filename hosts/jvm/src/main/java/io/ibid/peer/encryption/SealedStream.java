@@ -1,5 +1,6 @@
 package io.ibid.peer.encryption;
 
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,10 +11,26 @@ import java.util.Arrays;
  * Encrypts a stream as numbered messages of 64 KiB. Only the last one is shorter, and may be empty, so a truncated
  * stream is detected.
  */
-final class SealedStream {
+public final class SealedStream {
     static final int SEGMENT_BYTES = 64 << 10;
 
     private SealedStream() {}
+
+    /**
+     * Returns a stream that seals the data written to it. The output is complete only once the stream is closed. No two
+     * streams under one key may have the same name.
+     */
+    public static OutputStream sealing(DataCipher cipher, String name, OutputStream out) {
+        return cipher.encrypts() ? new Output(cipher, name, out) : out;
+    }
+
+    /**
+     * Returns a stream whose reads return only authentic bytes, and throw {@link BrokenSealException} at damage or a
+     * premature end.
+     */
+    public static InputStream opening(DataCipher cipher, String name, InputStream in) {
+        return cipher.encrypts() ? new Input(cipher, name, in) : in;
+    }
 
     private static String context(String name, long segment) {
         return "stream " + name + " " + segment;

@@ -1,8 +1,4 @@
-/**
- * Encryption at rest. The user's {@link io.ibid.peer.encryption.EncryptionKey} wraps the random key of a
- * {@link io.ibid.peer.encryption.DataCipher}, which seals everything in one folder or backup. To seal is to encrypt and
- * authenticate.
- */
+/** The JVM's part of {@linkplain io.ibid.runtime.encryption encryption at rest}: its ciphers, sealed files and streams. */
 @NullMarked
 package io.ibid.peer.encryption;
 

@@ -5,8 +5,8 @@ import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_BYTES;
 import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
 import io.ibid.peer.disk.FolderFence;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.SealedLines;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.ibid.peer.logging;
 import static io.ibid.runtime.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.logging.LogLine;
 import java.io.IOException;
 import java.io.OutputStream;

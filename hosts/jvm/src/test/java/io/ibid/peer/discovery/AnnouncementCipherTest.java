@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.DiscoverySecrets;
 import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.runtime.encryption.DataCipher;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

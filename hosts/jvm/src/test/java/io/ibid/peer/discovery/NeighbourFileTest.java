@@ -3,8 +3,8 @@ package io.ibid.peer.discovery;
 import static io.ibid.peer.discovery.NeighbourTableTest.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

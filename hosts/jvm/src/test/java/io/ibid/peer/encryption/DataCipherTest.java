@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.runtime.encryption.CipherProvider;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.Hkdf;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,7 +26,7 @@ final class DataCipherTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final int SEGMENT = SealedStream.SEGMENT_BYTES;
 
-    private final DataCipher cipher = DataCipher.random();
+    private final DataCipher cipher = DataCipher.random(JcaProvider.INSTANCE);
 
     private static byte[] counting(int first, int count) {
         byte[] bytes = new byte[count];
@@ -39,10 +42,10 @@ final class DataCipherTest {
 
     @Test
     void a_truncated_archive_still_reports_its_damaged_lines(@TempDir Path folder) throws Exception {
-        DataCipher own = DataCipher.random();
+        DataCipher own = DataCipher.random(JcaProvider.INSTANCE);
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(archive)) {
-            SealedLines.writer(out, DataCipher.random()).accept("under another key");
+            SealedLines.writer(out, DataCipher.random(JcaProvider.INSTANCE)).accept("under another key");
             for (int line = 0; line < 1_000; line++) {
                 SealedLines.writer(out, own).accept("line " + line);
             }
@@ -70,7 +73,7 @@ final class DataCipherTest {
         assertThat(cipher.open("a", message)).isEqualTo(plain);
         assertThat(cipher.seal("a", plain)).isNotEqualTo(message);
         assertThat(cipher.open("b", message)).isNull();
-        assertThat(DataCipher.random().open("a", message)).isNull();
+        assertThat(DataCipher.random(JcaProvider.INSTANCE).open("a", message)).isNull();
         for (int i = 0; i < message.length; i++) {
             byte[] changed = message.clone();
             changed[i] ^= 1;
@@ -98,7 +101,7 @@ final class DataCipherTest {
     @ValueSource(ints = {0, 1, SEGMENT - 1, SEGMENT, SEGMENT + 1, 2 * SEGMENT})
     void a_stream_is_read_whole_or_fails(int length) throws IOException {
         ByteArrayOutputStream stored = new ByteArrayOutputStream();
-        try (OutputStream out = cipher.sealing("s", stored)) {
+        try (OutputStream out = SealedStream.sealing(cipher, "s", stored)) {
             out.write(counting(0, length));
         }
         assertThat(read(stored.toByteArray())).isEqualTo(counting(0, length));
@@ -110,7 +113,8 @@ final class DataCipherTest {
     }
 
     private byte[] read(byte[] stored) throws IOException {
-        return cipher.opening("s", new ByteArrayInputStream(stored)).readAllBytes();
+        return SealedStream.opening(cipher, "s", new ByteArrayInputStream(stored))
+                .readAllBytes();
     }
 
     @Test

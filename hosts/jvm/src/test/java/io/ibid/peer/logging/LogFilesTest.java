@@ -2,7 +2,7 @@ package io.ibid.peer.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

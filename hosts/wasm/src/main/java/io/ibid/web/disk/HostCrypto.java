@@ -1,6 +1,6 @@
 package io.ibid.web.disk;
 
-import io.ibid.peer.encryption.CipherProvider;
+import io.ibid.runtime.encryption.CipherProvider;
 
 /**
  * The host's cryptography. Signatures are ECDSA on P-256 with SHA-256, and a private key is a big-endian number of 32

@@ -2,7 +2,7 @@ package io.ibid.web.disk;
 
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.peer.runtime.folder.BlobFiles;
+import io.ibid.runtime.encryption.BlobFiles;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FolderBlobs;
+import io.ibid.peer.runtime.folder.FileBlobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +146,7 @@ public final class ClusterObjects implements AutoCloseable {
     public Batch copyAttachments(Snapshot state, DatabaseOptions database, String oldTopic, String newTopic) {
         return Metadata.checkFormat(state)
                 ? new SharedAttachments(store, newTopic)
-                        .inherit(state, FolderBlobs.of(database), new SharedAttachments(store, oldTopic))
+                        .inherit(state, FileBlobs.of(database), new SharedAttachments(store, oldTopic))
                 : new Batch();
     }
 

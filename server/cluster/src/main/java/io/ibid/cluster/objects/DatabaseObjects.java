@@ -13,7 +13,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FolderBlobs;
+import io.ibid.peer.runtime.folder.FileBlobs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         this.checkpoints = new Checkpoints(store, topic);
         this.briefly = new Checkpoints(store.brief(), topic);
         this.attachments = new SharedAttachments(store, topic);
-        this.files = new LocalFiles(FolderBlobs.of(options));
+        this.files = new LocalFiles(FileBlobs.of(options));
     }
 
     /** Starts to download and erase attachments, and to write checkpoints whenever the replica leads. Call it once. */

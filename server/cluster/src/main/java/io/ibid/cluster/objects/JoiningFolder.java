@@ -13,7 +13,7 @@ import io.ibid.core.store.image.Residence;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FolderBlobs;
+import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -110,7 +110,7 @@ final class JoiningFolder {
 
     private void uploadAttachments(Checkpoint contents, String topic) {
         SharedAttachments attachments = new SharedAttachments(objects.store(), topic);
-        Blobs local = FolderBlobs.of(options);
+        Blobs local = FileBlobs.of(options);
         try {
             contents.forEachFile(
                     (id, length) -> attachments.upload(local, id.toString(), SharedAttachments.IMPORT_TERM));

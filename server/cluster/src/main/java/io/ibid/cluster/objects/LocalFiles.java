@@ -1,7 +1,7 @@
 package io.ibid.cluster.objects;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.peer.runtime.folder.FolderBlobs;
+import io.ibid.runtime.encryption.FolderBlobs;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

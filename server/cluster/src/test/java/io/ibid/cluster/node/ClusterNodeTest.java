@@ -14,7 +14,7 @@ import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -22,6 +22,7 @@ import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.Pem;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Planted;
@@ -151,8 +152,9 @@ class ClusterNodeTest {
     }
 
     private NodeOptions encrypted(String name) {
-        DatabaseOptions main =
-                cluster.options(name, "demo").main().encryptedWith(new EncryptionKey(EncryptionKey.randomBytes(32)));
+        DatabaseOptions main = cluster.options(name, "demo")
+                .main()
+                .encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, JcaProvider.INSTANCE.randomBytes(32)));
         ObjectStoreSettings objects = ObjectStoreSettings.folder(root.resolve("objects"), Duration.ofMinutes(10));
         return new NodeOptions(cluster.kafka, cluster.key, main, name, objects, NodeOptions.Upstream.NONE);
     }

@@ -20,12 +20,12 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FolderBlobs;
+import io.ibid.peer.runtime.folder.FileBlobs;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ class SharedAttachmentsTest {
             this.term = term;
             this.blobs = new SharedBlobs(
                     attachments,
-                    new LocalFiles(FolderBlobs.inDatabase(folder.resolve("server" + term), DataCipher.NONE)),
+                    new LocalFiles(FileBlobs.inDatabase(folder.resolve("server" + term), DataCipher.NONE)),
                     term);
         }
 
@@ -155,7 +155,7 @@ class SharedAttachmentsTest {
             id = held.id();
         }
         Path file = folder.resolve("shop/ditto_attachments/" + id);
-        Blobs local = FolderBlobs.inDatabase(folder.resolve("shop"), DataCipher.NONE);
+        Blobs local = FileBlobs.inDatabase(folder.resolve("shop"), DataCipher.NONE);
         SharedAttachments old = new SharedAttachments(store, "old");
         SharedAttachments empty = new SharedAttachments(store, "empty");
         SharedAttachments next = new SharedAttachments(store, "next");

@@ -3,12 +3,12 @@ package io.ibid.server.audit;
 import static io.ibid.server.threshold.OperationsThreshold.AUDIT_DROPPED_LOGS;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.database.Databases;
 import io.ibid.server.routing.Role;
 import java.io.IOException;

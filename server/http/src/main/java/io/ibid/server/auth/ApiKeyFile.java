@@ -4,7 +4,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ public final class ApiKeyFile {
     public @Nullable ApiKey read() {
         try {
             return Files.exists(path)
-                    ? ApiKey.ofHash(parse(new String(cipher.readFile(path), StandardCharsets.US_ASCII)))
+                    ? ApiKey.ofHash(parse(new String(SealedFile.readWhole(cipher, path), StandardCharsets.US_ASCII)))
                     : null;
         } catch (BrokenSealException e) {
             throw damaged();
@@ -74,7 +75,7 @@ public final class ApiKeyFile {
         String line = PREFIX + HexFormat.of().formatHex(key.hash()) + "\n";
         try {
             DurableDirectory.create(folder);
-            cipher.writeFile(path, line.getBytes(StandardCharsets.US_ASCII));
+            SealedFile.writeWhole(cipher, path, line.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot save the API key in " + path + ": " + e, e);
         }

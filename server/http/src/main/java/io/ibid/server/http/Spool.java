@@ -4,7 +4,8 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,7 +44,7 @@ public final class Spool implements AutoCloseable {
      * @param isEncrypted whether the file is encrypted, with a key that is never stored
      */
     public Spool(Path directory, int memoryMax, boolean isEncrypted) {
-        this.cipher = isEncrypted ? DataCipher.random() : DataCipher.NONE;
+        this.cipher = isEncrypted ? DataCipher.random(JcaProvider.INSTANCE) : DataCipher.NONE;
         this.directory = directory;
         this.memoryMax = memoryMax;
         this.buffer = new byte[Math.min(1024, memoryMax)];

@@ -1,8 +1,8 @@
 package io.ibid.server.tls;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.Authorities;
+import io.ibid.runtime.encryption.DataCipher;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

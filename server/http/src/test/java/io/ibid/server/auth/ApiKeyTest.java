@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

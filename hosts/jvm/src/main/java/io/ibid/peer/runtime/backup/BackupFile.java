@@ -11,8 +11,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.SealedStream;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -214,7 +215,8 @@ public final class BackupFile implements Closeable {
             throw damaged("it lacks the entry " + name);
         }
         InputStream stored = zip.getInputStream(entry);
-        InputStream plain = isEncrypted() ? new InflaterInputStream(cipher.opening(name, stored)) : stored;
+        InputStream plain =
+                isEncrypted() ? new InflaterInputStream(SealedStream.opening(cipher, name, stored)) : stored;
         return new DataInputStream(new BufferedInputStream(plain, BLOCK_BYTES));
     }
 

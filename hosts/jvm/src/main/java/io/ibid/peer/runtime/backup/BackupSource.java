@@ -8,8 +8,7 @@ import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -17,6 +16,8 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -184,7 +185,7 @@ public final class BackupSource implements AutoCloseable {
                 if (BackupFormat.AUTH_FILE.matcher(name).matches()
                         && isAuthFileWanted.test(name)
                         && Files.isRegularFile(file)) {
-                    contents.put(name, SideFiles.cipherOf(file, cipher).readFile(file));
+                    contents.put(name, SealedFile.readWhole(SideFiles.cipherOf(file, cipher), file));
                 }
             }
         } catch (IOException e) {

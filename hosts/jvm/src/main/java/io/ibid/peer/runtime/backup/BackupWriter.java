@@ -7,8 +7,10 @@ import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.peer.encryption.SealedStream;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.version.Release;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -105,7 +107,7 @@ public final class BackupWriter {
         int version = key == null ? BackupFormat.VERSION : BackupFormat.ENCRYPTED_VERSION;
         writeFile(BackupFormat.VERSION_ENTRY, (version + "\n").getBytes(UTF_8));
         if (key != null) {
-            DataCipher ofBackup = DataCipher.random();
+            DataCipher ofBackup = DataCipher.random(JcaProvider.INSTANCE);
             writeFile(BackupFormat.KEY_ENTRY, key.wrap(ofBackup));
             cipher = ofBackup;
         }
@@ -217,7 +219,8 @@ public final class BackupWriter {
         Deflater deflater = new Deflater(level);
         try {
             OutputStream entry = cipher.encrypts()
-                    ? new DeflaterOutputStream(cipher.sealing(name, new EntryOutput()), deflater, BLOCK_BYTES)
+                    ? new DeflaterOutputStream(
+                            SealedStream.sealing(cipher, name, new EntryOutput()), deflater, BLOCK_BYTES)
                     : new EntryOutput();
             DataOutputStream data =
                     new DataOutputStream(new BufferedOutputStream(new SteppedOutput(entry), BLOCK_BYTES));

@@ -11,7 +11,7 @@ import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -21,6 +21,7 @@ import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.FileOutputStream;
@@ -138,8 +139,10 @@ public final class Restore {
         Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
         DurableDirectory.createPrivate(auth);
         for (String file : database.authFiles()) {
-            SideFiles.cipherOf(auth.resolve(file), cipher)
-                    .writeFile(auth.resolve(file), backup.readSmall(BackupFormat.authEntry(database.id(), file)));
+            SealedFile.writeWhole(
+                    SideFiles.cipherOf(auth.resolve(file), cipher),
+                    auth.resolve(file),
+                    backup.readSmall(BackupFormat.authEntry(database.id(), file)));
         }
     }
 

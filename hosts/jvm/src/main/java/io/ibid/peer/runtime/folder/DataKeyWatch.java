@@ -5,7 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.FileStamp;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.disk.ScanSchedule;
-import io.ibid.peer.encryption.KeyCopies;
+import io.ibid.runtime.encryption.KeyCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

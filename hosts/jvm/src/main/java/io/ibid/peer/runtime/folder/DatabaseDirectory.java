@@ -9,11 +9,12 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -97,7 +98,7 @@ public final class DatabaseDirectory implements AutoCloseable {
             boolean isReplicated = leadership != null || replica != null;
             Residence place = isReplicated ? Residence.CLUSTER : inMemory ? Residence.UNKNOWN : residence;
             this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
-            Blobs local = FolderBlobs.inDatabase(path, cipher);
+            Blobs local = FileBlobs.inDatabase(path, cipher);
             this.salvaging = onDamage == OnDamage.SALVAGE && !isReplicated && !inMemory
                     ? DeviceStore.open(path, engine, options.profile(), identity, local)
                     : null;
@@ -162,7 +163,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         if (key == null) {
             FormatMarker.mark(path, options.databaseId(), StoreKind.forNewFolder(options));
         } else {
-            DataKeyFile.write(path, key, DataCipher.random());
+            DataKeyFile.write(path, key, DataCipher.random(JcaProvider.INSTANCE));
             FormatMarker.markEncrypted(path, options.databaseId());
         }
     }

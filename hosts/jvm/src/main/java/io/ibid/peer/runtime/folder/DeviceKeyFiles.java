@@ -4,8 +4,9 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.transport.tls.PublicPoint;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -129,7 +130,7 @@ final class DeviceKeyFiles {
 
     private void restore(String name, byte[] found, byte[] wanted) throws IOException {
         if (!Arrays.equals(found, wanted)) {
-            cipher.writeFile(directory.resolve(name), wanted);
+            SealedFile.writeWhole(cipher, directory.resolve(name), wanted);
             LOG.warn("The file {} was damaged, missing or outdated, and is restored", directory.resolve(name));
         }
     }
@@ -141,13 +142,16 @@ final class DeviceKeyFiles {
     void replace(KeyPair pair) throws IOException {
         Files.deleteIfExists(directory.resolve(COPY_FILE));
         Files.deleteIfExists(directory.resolve(PRIVATE_FILE));
-        cipher.writeFile(directory.resolve(PUBLIC_FILE), pair.getPublic().getEncoded());
-        cipher.writeFile(directory.resolve(PRIVATE_FILE), pair.getPrivate().getEncoded());
+        SealedFile.writeWhole(
+                cipher, directory.resolve(PUBLIC_FILE), pair.getPublic().getEncoded());
+        SealedFile.writeWhole(
+                cipher, directory.resolve(PRIVATE_FILE), pair.getPrivate().getEncoded());
         writeCopy(pair);
     }
 
     private void writeCopy(KeyPair pair) throws IOException {
-        cipher.writeFile(
+        SealedFile.writeWhole(
+                cipher,
                 directory.resolve(COPY_FILE),
                 joined(pair.getPublic().getEncoded(), pair.getPrivate().getEncoded()));
     }
@@ -165,7 +169,7 @@ final class DeviceKeyFiles {
      */
     private byte[] read(String name) throws IOException {
         try {
-            return cipher.readFile(directory.resolve(name));
+            return SealedFile.readWhole(cipher, directory.resolve(name));
         } catch (NoSuchFileException | BrokenSealException lost) {
             return new byte[0];
         }

@@ -4,6 +4,10 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.disk.FolderFence;
+import io.ibid.runtime.encryption.BlobFiles;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.FolderBlobs;
+import io.ibid.runtime.encryption.SealedBlobs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -23,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Stores blobs as one file each: {@code NAME} when it is finished, {@code NAME.fetch} while it is assembled in any
  * order, and {@code NUMBER.part} while it is written sequentially. Thread-safe.
  */
-final class FileBlobs implements BlobFiles {
+public final class FileBlobs implements BlobFiles {
+    static final String FOLDER = "ditto_attachments";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
 
@@ -38,6 +45,20 @@ final class FileBlobs implements BlobFiles {
     /** @param directory created at the first write */
     FileBlobs(Path directory) {
         this.directory = directory;
+    }
+
+    public static FolderBlobs of(DatabaseOptions database) {
+        return inDatabase(Objects.requireNonNull(database.directory()), DatabaseDirectory.cipherOf(database));
+    }
+
+    /** @param folder locked by this process */
+    public static FolderBlobs inDatabase(Path folder, DataCipher cipher) {
+        return in(folder.resolve(FOLDER), cipher);
+    }
+
+    public static FolderBlobs in(Path directory, DataCipher cipher) {
+        FileBlobs files = new FileBlobs(directory);
+        return cipher.encrypts() ? new SealedBlobs(files, cipher) : files;
     }
 
     @Override

@@ -5,8 +5,11 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
+import io.ibid.runtime.encryption.FolderBlobs;
+import io.ibid.runtime.encryption.SealedBlobs;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -134,7 +137,7 @@ public final class KeyChange {
                     + " delete it or move it away");
         }
         entries("{ditto_replication," + Salvage.WORK + "}").forEach(FileTree::delete);
-        DataCipher to = key == null ? DataCipher.NONE : DataCipher.random();
+        DataCipher to = key == null ? DataCipher.NONE : DataCipher.random(JcaProvider.INSTANCE);
         try (FolderUpdate update = new FolderUpdate(folder)) {
             new SideFiles(folder, from).stage(update, to);
             ReplicaFolder.stageDivergence(folder, update, from, to);
@@ -143,9 +146,9 @@ public final class KeyChange {
                     StoreKind.of(folder).engine(from),
                     update.stage(DatabaseDirectory.STORE),
                     StoreKind.SORTED_FILES.engine(to));
-            Path attachments = update.stage(FolderBlobs.FOLDER);
+            Path attachments = update.stage(FileBlobs.FOLDER);
             FileTree.create(attachments);
-            copyAttachments(FolderBlobs.inDatabase(folder, from), FolderBlobs.in(attachments, to));
+            copyAttachments(FileBlobs.inDatabase(folder, from), FileBlobs.in(attachments, to));
             if (key == null) {
                 update.commit(StoreKind.SORTED_FILES);
             } else {

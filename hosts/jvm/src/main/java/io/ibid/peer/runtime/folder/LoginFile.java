@@ -3,7 +3,8 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FolderFence;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.login.LoginStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
             return null;
         }
         try {
-            return cipher.readFile(file);
+            return SealedFile.readWhole(cipher, file);
         } catch (IOException e) {
             LOG.warn("Cannot read the saved login in {}; a new login is needed: {}", file, e.getMessage());
             return null;
@@ -31,7 +32,7 @@ public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
 
     @Override
     public void write(byte[] content) throws IOException {
-        cipher.writeFile(file, content);
+        SealedFile.writeWhole(cipher, file, content);
     }
 
     @Override

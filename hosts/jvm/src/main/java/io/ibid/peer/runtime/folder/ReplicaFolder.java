@@ -9,9 +9,10 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.KeyCopies;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.KeyCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -106,7 +107,7 @@ public final class ReplicaFolder {
         Value.Struct.Builder files = Value.Struct.builder();
         for (String name : KEY_FILES) {
             try {
-                files.put(name, new Value.Binary(cipher.readFile(folder.resolve(name))));
+                files.put(name, new Value.Binary(SealedFile.readWhole(cipher, folder.resolve(name))));
             } catch (IOException e) {
                 throw failure("read", folder.resolve(name), e);
             }
@@ -153,7 +154,7 @@ public final class ReplicaFolder {
     public static @Nullable String divergence(Path folder, DataCipher cipher) {
         Path file = folder.resolve(DIVERGED);
         try {
-            return Files.exists(file) ? new String(cipher.readFile(file), UTF_8).strip() : null;
+            return Files.exists(file) ? new String(SealedFile.readWhole(cipher, file), UTF_8).strip() : null;
         } catch (BrokenSealException e) {
             return "the log has lost records, and the details in " + file + " are damaged";
         } catch (IOException e) {
@@ -170,7 +171,7 @@ public final class ReplicaFolder {
     static void stageDivergence(Path folder, FolderUpdate update, DataCipher from, DataCipher to) throws IOException {
         String reason = divergence(folder, from);
         if (reason != null) {
-            to.writeFile(update.stage(DIVERGED), (reason + "\n").getBytes(UTF_8));
+            SealedFile.writeWhole(to, update.stage(DIVERGED), (reason + "\n").getBytes(UTF_8));
         }
     }
 
@@ -227,7 +228,7 @@ public final class ReplicaFolder {
     private static void writeIfChanged(Path file, byte[] content, DataCipher cipher) {
         try {
             if (!holds(file, content, cipher)) {
-                cipher.writeFile(file, content);
+                SealedFile.writeWhole(cipher, file, content);
             }
         } catch (IOException e) {
             throw failure("write", file, e);
@@ -236,7 +237,7 @@ public final class ReplicaFolder {
 
     private static boolean holds(Path file, byte[] content, DataCipher cipher) throws IOException {
         try {
-            return Arrays.equals(cipher.readFile(file), content);
+            return Arrays.equals(SealedFile.readWhole(cipher, file), content);
         } catch (NoSuchFileException | BrokenSealException e) {
             return false;
         }

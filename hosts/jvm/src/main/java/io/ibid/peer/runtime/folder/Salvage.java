@@ -10,8 +10,8 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.StoreEngine;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -123,7 +123,7 @@ public final class Salvage {
 
     private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
         StoreSalvage salvage = new StoreSalvage(
-                DeviceStore.surroundings(identity, FolderBlobs.inDatabase(folder, cipher)),
+                DeviceStore.surroundings(identity, FileBlobs.inDatabase(folder, cipher)),
                 StoreSalvage.Mode.THOROUGH,
                 SpareNames.read(new DiskFolder(store), cipher.forStore()),
                 report);

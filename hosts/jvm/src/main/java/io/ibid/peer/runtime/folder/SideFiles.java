@@ -7,10 +7,11 @@ import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public record SideFiles(Path folder, DataCipher cipher) {
                 } else if (isSealed(file) && isLog(file)) {
                     copyLog(file, copy, to);
                 } else if (isSealed(file)) {
-                    to.writeFile(copy, cipher.readFile(file));
+                    SealedFile.writeWhole(to, copy, SealedFile.readWhole(cipher, file));
                 } else if (!FolderResidence.isMark(file)) {
                     LOG.warn("{} is not a file of Ibid, and stays as it is", file);
                     Files.copy(file, copy);
@@ -133,7 +134,7 @@ public record SideFiles(Path folder, DataCipher cipher) {
             return SealedLines.read(file, cipher, line -> {}) == 0;
         }
         try {
-            cipher.readFile(file);
+            SealedFile.readWhole(cipher, file);
             return true;
         } catch (BrokenSealException e) {
             return false;

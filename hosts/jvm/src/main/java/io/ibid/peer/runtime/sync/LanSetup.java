@@ -2,8 +2,8 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.Discovery;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.encryption.DataCipher;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.encryption.BrokenSealException;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
+import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,9 +76,9 @@ public final class CertificateAuthority {
         Path file = folder.resolve(FILE);
         try {
             if (Files.notExists(file)) {
-                cipher.writeFile(file, generate(databaseId));
+                SealedFile.writeWhole(cipher, file, generate(databaseId));
             }
-            return parse(new String(cipher.readFile(file), StandardCharsets.ISO_8859_1), databaseId);
+            return parse(new String(SealedFile.readWhole(cipher, file), StandardCharsets.ISO_8859_1), databaseId);
         } catch (BrokenSealException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.FolderBlobs;
+import io.ibid.runtime.encryption.SealedBlobs;
 import io.ibid.testkit.Planted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SealedBlobsTest {
     private static final int CHUNK = SealedBlobs.CHUNK_BYTES;
 
-    private final DataCipher cipher = DataCipher.random();
+    private final DataCipher cipher = DataCipher.random(JcaProvider.INSTANCE);
     private final byte[] content = new byte[2 * CHUNK + 5];
 
     @TempDir
@@ -34,7 +37,7 @@ final class SealedBlobsTest {
     @BeforeEach
     void create() {
         new Random(1).nextBytes(content);
-        blobs = FolderBlobs.in(folder, cipher);
+        blobs = FileBlobs.in(folder, cipher);
     }
 
     private Path add(String name, int length) {

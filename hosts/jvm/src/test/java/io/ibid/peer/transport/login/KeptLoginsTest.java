@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.encryption.DataCipher;
+import io.ibid.runtime.encryption.DataCipher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.nio.file.Path;
 
 /** The three ways in which a folder keeps its data. */
@@ -18,7 +19,8 @@ public enum FolderKind {
         return switch (this) {
             case ROCKSDB -> StoreKind.ROCKSDB.chosenIn(options);
             case SORTED_FILES -> StoreKind.SORTED_FILES.chosenIn(options);
-            case ENCRYPTED -> options.encryptedWith(new EncryptionKey(new byte[EncryptionKey.BYTES]));
+            case ENCRYPTED ->
+                options.encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, new byte[EncryptionKey.BYTES]));
         };
     }
 }

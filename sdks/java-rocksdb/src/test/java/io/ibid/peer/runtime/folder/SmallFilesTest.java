@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class SmallFilesTest {
     private static EncryptionKey key(int number) {
         byte[] bytes = new byte[EncryptionKey.BYTES];
         bytes[0] = (byte) number;
-        return new EncryptionKey(bytes);
+        return new EncryptionKey(JcaProvider.INSTANCE, bytes);
     }
 
     private DatabaseOptions encrypted(int key) {

@@ -8,8 +8,9 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.engine.Profile;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.testkit.Command;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -61,6 +62,7 @@ final class StoreKillTest {
                     .encryptedWith(
                             this == ENCRYPTED
                                     ? new EncryptionKey(
+                                            JcaProvider.INSTANCE,
                                             "a key of thirty-two bytes, to go".getBytes(StandardCharsets.US_ASCII))
                                     : null);
             try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {

@@ -1,4 +1,4 @@
-package io.ibid.peer.encryption;
+package io.ibid.runtime.encryption;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -1,15 +1,9 @@
-package io.ibid.peer.encryption;
+package io.ibid.runtime.encryption;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.storage.file.FileCipher;
 import io.ibid.core.storage.file.StoreCipher;
-import io.ibid.peer.disk.DurableFile;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
@@ -42,10 +36,6 @@ public final class DataCipher {
     DataCipher(@Nullable CipherProvider provider, byte @Nullable [] key) {
         this.provider = provider;
         this.key = key;
-    }
-
-    public static DataCipher random() {
-        return random(JcaProvider.INSTANCE);
     }
 
     public static DataCipher random(CipherProvider provider) {
@@ -108,12 +98,11 @@ public final class DataCipher {
         return openText(NAME_CONTEXT, sealed);
     }
 
-    static String toText(byte[] sealed) {
+    public static String toText(byte[] sealed) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
     }
 
-    @Nullable
-    String openText(String context, String text) {
+    public @Nullable String openText(String context, String text) {
         byte[] sealed;
         try {
             sealed = Base64.getUrlDecoder().decode(text);
@@ -123,40 +112,6 @@ public final class DataCipher {
         // The decoder ignores the spare bits of the last character.
         byte[] plain = toText(sealed).equals(text) ? open(context, sealed) : null;
         return plain == null ? null : new String(plain, UTF_8);
-    }
-
-    /** Replaces a small file durably. Only its owner can read it, and it opens only under this name. */
-    public void writeFile(Path file, byte[] content) throws IOException {
-        DurableFile.write(file, seal(contextOf(file), content), true);
-    }
-
-    /** @throws BrokenSealException if the file has changed since {@link #writeFile} */
-    public byte[] readFile(Path file) throws IOException {
-        byte[] content = open(contextOf(file), Files.readAllBytes(file));
-        if (content == null) {
-            throw new BrokenSealException("the file " + file);
-        }
-        return content;
-    }
-
-    private static String contextOf(Path file) {
-        return "file " + file.getFileName();
-    }
-
-    /**
-     * Returns a stream that seals the data written to it. The output is complete only once the stream is closed. No two
-     * streams under one key may have the same name.
-     */
-    public OutputStream sealing(String name, OutputStream out) {
-        return encrypts() ? new SealedStream.Output(this, name, out) : out;
-    }
-
-    /**
-     * Returns a stream whose reads return only authentic bytes, and throw {@link BrokenSealException} at damage or a
-     * premature end.
-     */
-    public InputStream opening(String name, InputStream in) {
-        return encrypts() ? new SealedStream.Input(this, name, in) : in;
     }
 
     public StoreCipher forStore() {

@@ -1,4 +1,4 @@
-package io.ibid.peer.encryption;
+package io.ibid.runtime.encryption;
 
 import io.ibid.core.storage.file.FileCipher;
 

@@ -1,11 +1,10 @@
-package io.ibid.peer.runtime.folder;
+package io.ibid.runtime.encryption;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
-import io.ibid.peer.encryption.DataCipher;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SealedBlobs implements FolderBlobs {
     /** The chunk size of a download, which writes whole chunks in any order. */
-    static final int CHUNK_BYTES = 64 << 10;
+    public static final int CHUNK_BYTES = 64 << 10;
 
     private static final int ID_BYTES = 32;
     private static final int HEADER_BYTES = ID_BYTES + DataCipher.OVERHEAD_BYTES;

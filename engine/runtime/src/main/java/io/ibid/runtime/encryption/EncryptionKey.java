@@ -1,4 +1,4 @@
-package io.ibid.peer.encryption;
+package io.ibid.runtime.encryption;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -22,20 +22,12 @@ public final class EncryptionKey {
     private final DataCipher wrapping;
 
     /** @throws IbidException {@code validation/invalid} unless there are 32 bytes */
-    public EncryptionKey(byte[] bytes) {
-        this(JcaProvider.INSTANCE, bytes);
-    }
-
     public EncryptionKey(CipherProvider provider, byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new IbidException(
                     ErrorCode.VALIDATION, "an encryption key needs exactly " + BYTES + " bytes, not " + bytes.length);
         }
         this.wrapping = new DataCipher(provider, Hkdf.extract(provider, MAGIC, bytes));
-    }
-
-    public static byte[] randomBytes(int count) {
-        return JcaProvider.INSTANCE.randomBytes(count);
     }
 
     /** Returns the magic, the scheme, the sealed data key and a CRC-32, which distinguishes damage from a wrong key. */

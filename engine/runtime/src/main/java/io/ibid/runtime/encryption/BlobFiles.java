@@ -1,4 +1,4 @@
-package io.ibid.peer.runtime.folder;
+package io.ibid.runtime.encryption;
 
 /** Attachment files that are stored as they are given. {@link SealedBlobs} encrypts on top of them. */
 public interface BlobFiles extends FolderBlobs {
