@@ -53,6 +53,7 @@
     <assertj>3.27.7</assertj>
     <awaitility>4.3.0</awaitility>
     <aws-client>0.1.24</aws-client>
+    <aws-sdk>2.61.4</aws-sdk>
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
     <conscrypt>2.9.0</conscrypt>
@@ -151,6 +152,16 @@
       <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><version>${jmdns}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka}</version></dependency>
       <dependency><groupId>com.github.davidmoten</groupId><artifactId>aws-lightweight-client-java</artifactId><version>${aws-client}</version></dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws-sdk}</version>
+        <!-- The JDK's HTTP client is enough for one request an hour. -->
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>

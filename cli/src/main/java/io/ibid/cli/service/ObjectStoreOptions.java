@@ -2,8 +2,8 @@ package io.ibid.cli.service;
 
 import io.ibid.cli.config.Secret;
 import io.ibid.cluster.objects.ObjectStoreSettings;
+import io.ibid.cluster.objects.store.AwsRole;
 import io.ibid.cluster.objects.store.CredentialsFile;
-import io.ibid.cluster.objects.store.RoleCredentials;
 import io.ibid.cluster.objects.store.S3Bucket;
 import io.ibid.cluster.objects.store.S3Credentials;
 import io.ibid.cluster.objects.store.S3Store;
@@ -151,7 +151,7 @@ final class ObjectStoreOptions {
             throw CommandFailure.usage("give only one of --s3-access-key, --s3-credentials-file and --s3-role");
         }
         if (role != null) {
-            return role(role, bucket, new RoleCredentials(environment));
+            return role(role, bucket, environment);
         }
         String id = hasKeyOptions ? accessKey : variable(environment, "AWS_ACCESS_KEY_ID");
         String file = credentialsFile != null || hasKeyOptions || id != null
@@ -176,12 +176,12 @@ final class ObjectStoreOptions {
         return S3Credentials.fixed(id, secret, token);
     }
 
-    private static S3Credentials.Source role(String source, S3Bucket bucket, RoleCredentials roles) {
+    private static S3Credentials.Source role(String source, S3Bucket bucket, Map<String, String> environment) {
         try {
             return switch (source) {
-                case "web-identity" -> roles.webIdentity(bucket.region());
-                case "container" -> roles.container();
-                case "instance" -> roles.instance();
+                case "web-identity" -> AwsRole.webIdentity(environment, bucket.region());
+                case "container" -> AwsRole.container(environment);
+                case "instance" -> AwsRole.instance(environment);
                 default ->
                     throw CommandFailure.usage("--s3-role must be web-identity, container or instance, not " + source);
             };

@@ -28,7 +28,7 @@ public record CredentialsFile(Path file, String profile) implements S3Credential
                             + "] with aws_access_key_id and aws_secret_access_key",
                     null);
         }
-        return new S3Credentials(accessKey, secretKey, values.get("aws_session_token"), null);
+        return new S3Credentials(accessKey, secretKey, values.get("aws_session_token"));
     }
 
     @Override

@@ -1,20 +1,15 @@
 package io.ibid.cluster.objects.store;
 
 import io.ibid.core.error.IbidException;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that sign a request to S3.
  *
  * @param sessionToken only temporary credentials have one
- * @param expiry null if they do not expire, or their source does not say when
  */
 public record S3Credentials(
-        String accessKey,
-        String secretKey,
-        @Nullable String sessionToken,
-        @Nullable Instant expiry) {
+        String accessKey, String secretKey, @Nullable String sessionToken) {
 
     /** Gives the credentials for each request. Thread-safe. */
     @FunctionalInterface
@@ -34,7 +29,7 @@ public record S3Credentials(
 
     /** Keys that are never renewed. */
     public static Source fixed(String accessKey, String secretKey, @Nullable String sessionToken) {
-        S3Credentials credentials = new S3Credentials(accessKey, secretKey, sessionToken, null);
+        S3Credentials credentials = new S3Credentials(accessKey, secretKey, sessionToken);
         return () -> credentials;
     }
 
