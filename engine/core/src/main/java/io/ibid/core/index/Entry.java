@@ -20,7 +20,7 @@ public final class Entry {
     public static final int TYPED = 4;
 
     /** Flag: a value is too long for a key, and the key holds only its first bytes. */
-    public static final int CUT = 8;
+    public static final int TRUNCATED = 8;
 
     private static final int ALL = 15;
 
@@ -28,16 +28,16 @@ public final class Entry {
     private final byte[] key;
     private final byte[] value;
     private final int idAt;
-    private final int cutAt;
+    private final int truncatedAt;
     private final int[] ends;
 
     /** @param ends the offset in the key at which each value's body ends; empty if the offsets are unknown */
-    Entry(EntryFormat format, byte[] key, byte[] value, int idAt, int cutAt, int[] ends) {
+    Entry(EntryFormat format, byte[] key, byte[] value, int idAt, int truncatedAt, int[] ends) {
         this.format = format;
         this.key = key;
         this.value = value;
         this.idAt = idAt;
-        this.cutAt = cutAt;
+        this.truncatedAt = truncatedAt;
         this.ends = ends;
     }
 
@@ -49,14 +49,14 @@ public final class Entry {
         return value;
     }
 
-    /** Returns the combination of {@link #HUSK}, {@link #OTHER}, {@link #TYPED} and {@link #CUT}. */
+    /** Returns the combination of {@link #HUSK}, {@link #OTHER}, {@link #TYPED} and {@link #TRUNCATED}. */
     public int flags() {
         return value.length == 0 ? 0 : value[0];
     }
 
     /** Returns whether the entry has only known flags, and whether they agree with its key. */
     public boolean isSound() {
-        return (flags() & ~ALL) == 0 && ((flags() & CUT) != 0) == (cutAt > 0);
+        return (flags() & ~ALL) == 0 && ((flags() & TRUNCATED) != 0) == (truncatedAt > 0);
     }
 
     /** Returns the offset of the document id in the key. */
@@ -72,8 +72,8 @@ public final class Entry {
     }
 
     /** Returns the key up to the end of its first truncated value. All entries with this prefix are truncated too. */
-    public byte[] cutPrefix() {
-        return Arrays.copyOf(key, cutAt);
+    public byte[] truncatedPrefix() {
+        return Arrays.copyOf(key, truncatedAt);
     }
 
     /** Decodes the exact values. Must not be called if a value is truncated. */
@@ -83,7 +83,7 @@ public final class Entry {
 
     /** Returns whether {@link #value(int)} can decode the value of that index key without the others. */
     public boolean isPlain(int i) {
-        return value.length <= 1 && i < ends.length && cutAt == 0 && !format.isDescending(i);
+        return value.length <= 1 && i < ends.length && truncatedAt == 0 && !format.isDescending(i);
     }
 
     /** Decodes one value for which {@link #isPlain} is true, without decoding the others. */

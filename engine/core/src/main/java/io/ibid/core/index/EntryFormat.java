@@ -120,15 +120,15 @@ public final class EntryFormat {
             return new Entry(this, key, value, prefix.length + 1, 0, UNKNOWN);
         }
         int at = prefix.length;
-        int cutAt = 0;
+        int truncatedAt = 0;
         int[] ends = new int[descending.length];
         for (int i = 0; i < ends.length; i++) {
             int end = OrderedTuple.end(key, at, descending[i]);
             at = Math.abs(end);
             ends[i] = at;
-            cutAt = end < 0 && cutAt == 0 ? at : cutAt;
+            truncatedAt = end < 0 && truncatedAt == 0 ? at : truncatedAt;
         }
-        return new Entry(this, key, value, at, cutAt, ends);
+        return new Entry(this, key, value, at, truncatedAt, ends);
     }
 
     /** Returns a writer for one new entry. */

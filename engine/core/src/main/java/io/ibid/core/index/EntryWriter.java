@@ -12,7 +12,7 @@ public final class EntryWriter {
 
     private final EntryFormat format;
     private final ByteWriter out = new ByteWriter(64);
-    private final OrderedTupleWriter tuple = OrderedTupleWriter.cutting(out);
+    private final OrderedTupleWriter tuple = OrderedTupleWriter.truncating(out);
     private int keys;
 
     EntryWriter(EntryFormat format) {
@@ -34,8 +34,8 @@ public final class EntryWriter {
     public Entry finish(DocumentId id, int flags) {
         int idAt = out.size();
         byte[] key = out.bytes(id.orderedKey()).toByteArray();
-        if (tuple.isCut()) {
-            return format.read(key, new byte[] {(byte) (flags | Entry.CUT)});
+        if (tuple.isTruncated()) {
+            return format.read(key, new byte[] {(byte) (flags | Entry.TRUNCATED)});
         }
         byte[] kinds = tuple.kinds();
         byte[] value = new byte[flags == 0 && kinds.length == 0 ? 0 : kinds.length + 1];

@@ -47,27 +47,27 @@ public final class SpanRange {
         if (first != null) {
             from = key(prefix, keys, span.equal(), first.value(), true);
             wholeFrom = key(prefix, keys, span.equal(), first.value(), false);
-            boolean isCut = from.length < wholeFrom.length;
+            boolean isTruncated = from.length < wholeFrom.length;
             wholeFrom = first.included() ? wholeFrom : after(wholeFrom);
             // Greater values may share the truncated bound's prefix, so that prefix stays in the range.
-            from = first.included() || isCut ? from : wholeFrom;
+            from = first.included() || isTruncated ? from : wholeFrom;
         }
         byte[] to = end(prefix, base);
         byte[] wholeTo = end(prefix, whole);
         if (last != null) {
             to = key(prefix, keys, span.equal(), last.value(), true);
             wholeTo = key(prefix, keys, span.equal(), last.value(), false);
-            boolean isCut = to.length < wholeTo.length;
+            boolean isTruncated = to.length < wholeTo.length;
             wholeTo = last.included() ? after(wholeTo) : wholeTo;
-            to = last.included() || isCut ? after(to) : to;
+            to = last.included() || isTruncated ? after(to) : to;
         }
         return new SpanRange(from, to, wholeFrom, wholeTo);
     }
 
     private static byte[] key(
-            byte[] prefix, List<IndexShape.Key> keys, List<Value> equal, @Nullable Value next, boolean cutting) {
+            byte[] prefix, List<IndexShape.Key> keys, List<Value> equal, @Nullable Value next, boolean truncating) {
         ByteWriter out = new ByteWriter(64).bytes(prefix);
-        OrderedTupleWriter tuple = cutting ? OrderedTupleWriter.cutting(out) : OrderedTupleWriter.whole(out);
+        OrderedTupleWriter tuple = truncating ? OrderedTupleWriter.truncating(out) : OrderedTupleWriter.whole(out);
         for (int i = 0; i < equal.size(); i++) {
             tuple.append(equal.get(i), keys.get(i).descending());
         }

@@ -98,16 +98,16 @@ final class CommitExamination {
         if (!skipped) {
             skipped = true;
             for (String collection : collections) {
-                Audience audience = queries.audience(collection);
-                if (audience != null) {
-                    audience.forEachTestable(witness -> witness.skip(commit));
+                CollectionWatchers watchers = queries.watchers(collection);
+                if (watchers != null) {
+                    watchers.forEachTestable(watcher -> watcher.skip(commit));
                 }
             }
         }
     }
 
     /** Examines as many documents as fit into one task of the loop. Returns false if documents remain. */
-    boolean examineHere() {
+    boolean examineInline() {
         int tests = 0;
         for (int i = 0;
                 !QueryThreshold.EXAMINED_INLINE_DOCUMENTS.isReachedBy(i)
@@ -119,9 +119,9 @@ final class CommitExamination {
             }
             DocumentKey key = touched.next().key();
             documents++;
-            Audience audience = queries.audience(key.collection());
-            if (audience != null) {
-                for (Typing typing : audience.typings()) {
+            CollectionWatchers watchers = queries.watchers(key.collection());
+            if (watchers != null) {
+                for (Typing typing : watchers.typings()) {
                     tests += examine(key, typing, sourceBefore, sourceAfter);
                 }
             }
@@ -140,12 +140,12 @@ final class CommitExamination {
 
     /** Returns the number of tests. */
     private int examine(DocumentKey key, Typing typing, @Nullable Row before, @Nullable Row after) {
-        Audience audience = queries.audience(key.collection());
-        if (audience == null) {
+        CollectionWatchers watchers = queries.watchers(key.collection());
+        if (watchers == null) {
             return 0;
         }
         long stamp = queries.nextStamp();
-        return audience.find(typing, before, after, witness -> witness.examine(commit, stamp, key.id(), before, after));
+        return watchers.find(typing, before, after, watcher -> watcher.examine(commit, stamp, key.id(), before, after));
     }
 
     /** Returns the next slice of documents, which the caller reads off the loop. */
@@ -161,16 +161,16 @@ final class CommitExamination {
     private long documentsMax() {
         long scanned = 0;
         for (String collection : collections) {
-            Audience audience = queries.audience(collection);
-            if (audience != null) {
-                scanned += audience.size() * sourceAfter.count(collection);
+            CollectionWatchers watchers = queries.watchers(collection);
+            if (watchers != null) {
+                scanned += watchers.size() * sourceAfter.count(collection);
             }
         }
         return scanned / SCANNED_PER_TEST;
     }
 
     /** Records that reading the slice has ended. */
-    void returned() {
+    void endRead() {
         reading = false;
         if (closed) {
             release();
@@ -191,9 +191,9 @@ final class CommitExamination {
 
         private Slice() {
             for (String collection : collections) {
-                Audience audience = queries.audience(collection);
-                if (audience != null) {
-                    typings.put(collection, audience.typings());
+                CollectionWatchers watchers = queries.watchers(collection);
+                if (watchers != null) {
+                    typings.put(collection, watchers.typings());
                 }
             }
         }

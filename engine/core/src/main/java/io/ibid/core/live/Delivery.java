@@ -12,9 +12,9 @@ final class Delivery {
         /** The listener is ready for a notification. */
         WAITING,
         /** The listener has been notified, and is not ready again. */
-        TOLD,
+        NOTIFIED,
         /** The listener has been notified and is not ready again, and a newer result exists. */
-        OVERTAKEN
+        STALE
     }
 
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
@@ -22,10 +22,10 @@ final class Delivery {
     /** Records a new result. Returns true if the caller must notify the listener now. */
     boolean offer() {
         while (true) {
-            if (state.compareAndSet(State.WAITING, State.TOLD)) {
+            if (state.compareAndSet(State.WAITING, State.NOTIFIED)) {
                 return true;
             }
-            if (state.compareAndSet(State.TOLD, State.OVERTAKEN) || state.get() == State.OVERTAKEN) {
+            if (state.compareAndSet(State.NOTIFIED, State.STALE) || state.get() == State.STALE) {
                 return false;
             }
         }
@@ -33,7 +33,7 @@ final class Delivery {
 
     /** Records that the listener is about to fetch the result, so it will see all results offered so far. */
     void begin() {
-        state.compareAndSet(State.OVERTAKEN, State.TOLD);
+        state.compareAndSet(State.STALE, State.NOTIFIED);
     }
 
     /**
@@ -42,10 +42,10 @@ final class Delivery {
      */
     boolean ready() {
         while (true) {
-            if (state.compareAndSet(State.OVERTAKEN, State.TOLD)) {
+            if (state.compareAndSet(State.STALE, State.NOTIFIED)) {
                 return true;
             }
-            if (state.compareAndSet(State.TOLD, State.WAITING) || state.get() == State.WAITING) {
+            if (state.compareAndSet(State.NOTIFIED, State.WAITING) || state.get() == State.WAITING) {
                 return false;
             }
         }

@@ -62,11 +62,11 @@ public final class Differ {
         private final int start;
         private final int oldEnd;
         private final int end;
-        private final Map<Value, Deque<Integer>> oldPlaces = new LinkedHashMap<>();
+        private final Map<Value, Deque<Integer>> oldPositions = new LinkedHashMap<>();
         private final List<Integer> insertions = new ArrayList<>();
         private final List<Integer> updates = new ArrayList<>();
         /** The rows that are in both lists, in the new order: their positions in the new list, and in the old one. */
-        private final List<Integer> keptPlaces = new ArrayList<>();
+        private final List<Integer> keptPositions = new ArrayList<>();
 
         private final List<Integer> keptFrom = new ArrayList<>();
 
@@ -79,32 +79,32 @@ public final class Differ {
         }
 
         Difference difference() {
-            for (int place = start; place < oldEnd; place++) {
-                oldPlaces
-                        .computeIfAbsent(identity(old.get(place)), unused -> new ArrayDeque<>(1))
-                        .add(place);
+            for (int position = start; position < oldEnd; position++) {
+                oldPositions
+                        .computeIfAbsent(identity(old.get(position)), unused -> new ArrayDeque<>(1))
+                        .add(position);
             }
-            for (int place = start; place < end; place++) {
-                match(place);
+            for (int position = start; position < end; position++) {
+                match(position);
             }
             List<Integer> deletions = new ArrayList<>();
-            oldPlaces.values().forEach(deletions::addAll);
+            oldPositions.values().forEach(deletions::addAll);
             deletions.sort(null);
             return new Difference(insertions, deletions, updates, moves());
         }
 
-        private void match(int place) {
-            ResultRow row = rows.get(place);
-            Deque<Integer> places = oldPlaces.get(identity(row));
+        private void match(int position) {
+            ResultRow row = rows.get(position);
+            Deque<Integer> places = oldPositions.get(identity(row));
             Integer from = places == null ? null : places.poll();
             if (from == null) {
-                insertions.add(place);
+                insertions.add(position);
                 return;
             }
-            keptPlaces.add(place);
+            keptPositions.add(position);
             keptFrom.add(from);
             if (!isSame(old.get(from), row) && !old.get(from).value().equals(row.value())) {
-                updates.add(place);
+                updates.add(position);
             }
         }
 
@@ -115,11 +115,11 @@ public final class Differ {
 
         /** Returns the kept rows as moves, except for a longest sequence of rows that are still in their old order. */
         private List<Difference.Move> moves() {
-            boolean[] stays = longestRise();
+            boolean[] stays = longestIncreasingSubsequence();
             List<Difference.Move> moves = new ArrayList<>();
             for (int i = 0; i < stays.length; i++) {
                 if (!stays[i]) {
-                    moves.add(new Difference.Move(keptFrom.get(i), keptPlaces.get(i)));
+                    moves.add(new Difference.Move(keptFrom.get(i), keptPositions.get(i)));
                 }
             }
             return moves;
@@ -128,7 +128,7 @@ public final class Differ {
         /**
          * Marks a longest increasing subsequence of the old positions, found by patience sorting in {@code n log n}.
          */
-        private boolean[] longestRise() {
+        private boolean[] longestIncreasingSubsequence() {
             int size = keptFrom.size();
             int[] lastOfLength = new int[size];
             int[] before = new int[size];
@@ -148,11 +148,11 @@ public final class Differ {
                 lastOfLength[low] = i;
                 length = Math.max(length, low + 1);
             }
-            boolean[] rises = new boolean[size];
+            boolean[] increasing = new boolean[size];
             for (int i = length == 0 ? NONE : lastOfLength[length - 1]; i != NONE; i = before[i]) {
-                rises[i] = true;
+                increasing[i] = true;
             }
-            return rises;
+            return increasing;
         }
     }
 }

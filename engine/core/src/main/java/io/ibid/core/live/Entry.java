@@ -14,10 +14,10 @@ import java.util.List;
  * One document's row in a cached result. Immutable, and holds no snapshot.
  *
  * @param keys the values of the ORDER BY keys
- * @param place the result of {@link LiveReading#place}, which usually decides the order without comparing the keys
+ * @param sortPrefix the result of {@link LiveReading#sortPrefix}, which usually decides the order without comparing the keys
  * @param bytes an estimate of the entry's heap size
  */
-record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long bytes) {
+record Entry(DocumentId id, List<Value> keys, ResultRow row, long sortPrefix, long bytes) {
 
     /** The size of the objects around the row, and of the nodes of the tree and the map that refer to it. */
     private static final int OVERHEAD_BYTES = 240;
@@ -25,14 +25,15 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long by
     static Entry of(DocumentId id, Row document, LiveReading reading) {
         List<Value> keys = reading.keys(document);
         ResultRow row = reading.output(document);
-        return new Entry(id, keys, row, reading.place(id, keys), OVERHEAD_BYTES + LiveReading.memoryBytes(keys, row));
+        return new Entry(
+                id, keys, row, reading.sortPrefix(id, keys), OVERHEAD_BYTES + LiveReading.memoryBytes(keys, row));
     }
 
     /**
      * Returns whether the other entry has the same row. A whole document that was rewritten always counts as different,
      * whatever its values are.
      */
-    boolean saysTheSame(Entry other) {
+    boolean hasSameRow(Entry other) {
         return row.document() == null
                 && other.row.document() == null
                 && row.value().equals(other.row.value());
@@ -41,8 +42,8 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long place, long by
     /** Returns the order of the result: by the keys, each in its direction, and then by the id. */
     static Comparator<Entry> order(LiveSelect select) {
         return (a, b) -> {
-            if (a.place != b.place) {
-                return Long.compareUnsigned(a.place, b.place);
+            if (a.sortPrefix != b.sortPrefix) {
+                return Long.compareUnsigned(a.sortPrefix, b.sortPrefix);
             }
             for (int i = 0; i < a.keys.size(); i++) {
                 int order = ValueOrder.compare(a.keys.get(i), b.keys.get(i));

@@ -21,12 +21,12 @@ final class EntryTree {
     /**
      * An entry with the subtrees of the entries before and after it.
      *
-     * @param place a copy of the entry's field, so that a search rarely has to follow references to entries, keys and
+     * @param sortPrefix a copy of the entry's field, so that a search rarely has to follow references to entries, keys and
      *     values, which are scattered over the heap
      */
     record Node(
             Entry entry,
-            long place,
+            long sortPrefix,
             int size,
             @Nullable Node left,
             @Nullable Node right) {}
@@ -36,15 +36,15 @@ final class EntryTree {
     }
 
     private static int compare(Entry entry, Node node, Comparator<Entry> order) {
-        return entry.place() != node.place
-                ? Long.compareUnsigned(entry.place(), node.place)
+        return entry.sortPrefix() != node.sortPrefix
+                ? Long.compareUnsigned(entry.sortPrefix(), node.sortPrefix)
                 : order.compare(entry, node.entry);
     }
 
     /** Returns the tree with one more entry. The tree must not hold an entry that compares as equal. */
     static Node add(@Nullable Node node, Entry entry, Comparator<Entry> order) {
         if (node == null) {
-            return new Node(entry, entry.place(), 1, null, null);
+            return new Node(entry, entry.sortPrefix(), 1, null, null);
         }
         int comparison = compare(entry, node, order);
         if (comparison == 0) {
@@ -62,11 +62,11 @@ final class EntryTree {
         }
         int comparison = compare(entry, node, order);
         if (comparison == 0) {
-            return new Node(entry, node.place, node.size, node.left, node.right);
+            return new Node(entry, node.sortPrefix, node.size, node.left, node.right);
         }
         return comparison < 0
-                ? new Node(node.entry, node.place, node.size, replace(node.left, entry, order), node.right)
-                : new Node(node.entry, node.place, node.size, node.left, replace(node.right, entry, order));
+                ? new Node(node.entry, node.sortPrefix, node.size, replace(node.left, entry, order), node.right)
+                : new Node(node.entry, node.sortPrefix, node.size, node.left, replace(node.right, entry, order));
     }
 
     /** Returns the tree without the entry, which must exist. */
@@ -166,7 +166,7 @@ final class EntryTree {
     }
 
     private static Node node(Node entry, @Nullable Node left, @Nullable Node right) {
-        return new Node(entry.entry, entry.place, size(left) + size(right) + 1, left, right);
+        return new Node(entry.entry, entry.sortPrefix, size(left) + size(right) + 1, left, right);
     }
 
     /** Returns a balanced tree with the entry of {@code middle} between two subtrees. */

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Watches one collection for a live query that joins it with others. */
-final class JoinedCollection implements Witness {
+final class JoinedCollection implements Watcher {
     private final LiveQuery join;
     private final LiveTerm term;
     private final Predicate<Row> test;

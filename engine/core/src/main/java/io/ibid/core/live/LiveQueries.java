@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All live queries of one database. Loop only. */
 public final class LiveQueries {
-    private final TreeMap<String, Audience> audiences = new TreeMap<>();
+    private final TreeMap<String, CollectionWatchers> watchersByCollection = new TreeMap<>();
     private final Set<LiveQuery> ofSystemCollections = new LinkedHashSet<>();
     private final Deque<CommitExamination> examinations = new ArrayDeque<>();
     private final MemoryAccount memory;
@@ -30,7 +30,7 @@ public final class LiveQueries {
     private final Loads loads;
     private final Supplier<ReadSettings> reading;
     private final LongSupplier systemRefreshMs;
-    private List<LiveQuery> concerned = new ArrayList<>();
+    private List<LiveQuery> affected = new ArrayList<>();
     private Timers.@Nullable Timer systemRefresh;
     private long examinedCommit;
     private long stamp;
@@ -61,9 +61,10 @@ public final class LiveQueries {
     /** Registers an observer. Its listener is notified as soon as the first result is available. */
     public LiveQuery observe(LiveSelect select, LiveQuery.Listener listener) {
         LiveQuery query = new LiveQuery(this, select, listener);
-        query.witnesses().forEach((collection, witnesses) -> {
-            Audience audience = audiences.computeIfAbsent(collection, unused -> new Audience());
-            witnesses.forEach(audience::add);
+        query.watchers().forEach((collection, ofQuery) -> {
+            CollectionWatchers watchers =
+                    watchersByCollection.computeIfAbsent(collection, unused -> new CollectionWatchers());
+            ofQuery.forEach(watchers::add);
         });
         if (!select.statement().systemCollections().isEmpty()) {
             ofSystemCollections.add(query);
@@ -74,12 +75,12 @@ public final class LiveQueries {
     }
 
     void remove(LiveQuery query) {
-        query.witnesses().forEach((collection, witnesses) -> {
-            Audience audience = audiences.get(collection);
-            if (audience != null) {
-                witnesses.forEach(audience::remove);
-                if (audience.isEmpty()) {
-                    audiences.remove(collection);
+        query.watchers().forEach((collection, ofQuery) -> {
+            CollectionWatchers watchers = watchersByCollection.get(collection);
+            if (watchers != null) {
+                ofQuery.forEach(watchers::remove);
+                if (watchers.isEmpty()) {
+                    watchersByCollection.remove(collection);
                 }
             }
         });
@@ -91,44 +92,45 @@ public final class LiveQueries {
      * next, and notify their listeners only when they have seen the whole commit.
      */
     public void onCommit(Commit commit) {
-        if (stopped || !concernsAny(commit)) {
+        if (stopped || !affectsAny(commit)) {
             examinedCommit = examinations.isEmpty() ? commit.id() : examinedCommit;
             return;
         }
         CommitExamination examination = new CommitExamination(this, commit);
-        if (examinations.isEmpty() && examination.examineHere()) {
+        if (examinations.isEmpty() && examination.examineInline()) {
             finish(examination);
             return;
         }
         examination.keep();
         examinations.add(examination);
         if (QueryThreshold.EXAMINED_WAITING_COMMITS.isExceededBy(examinations.size())) {
-            giveUp();
+            skipWaitingCommits();
         } else if (examinations.size() == 1) {
-            examineBeside(examination);
+            examineOffLoop(examination);
         }
     }
 
     /** Marks every query as affected, because the settings for reading documents have changed. */
     public void readingChanged() {
-        for (Audience audience : audiences.values()) {
-            audience.forEachUntestable(witness -> witness.skip(Long.MAX_VALUE));
-            audience.forEachTestable(witness -> witness.skip(Long.MAX_VALUE));
+        for (CollectionWatchers watchers : watchersByCollection.values()) {
+            watchers.forEachUntestable(watcher -> watcher.skip(Long.MAX_VALUE));
+            watchers.forEachTestable(watcher -> watcher.skip(Long.MAX_VALUE));
         }
         if (examinations.isEmpty()) {
-            tellConcerned();
+            notifyAffected();
         }
     }
 
-    private boolean concernsAny(Commit commit) {
-        return !audiences.isEmpty() && commit.collections().stream().anyMatch(audiences::containsKey);
+    private boolean affectsAny(Commit commit) {
+        return !watchersByCollection.isEmpty()
+                && commit.collections().stream().anyMatch(watchersByCollection::containsKey);
     }
 
     /** Reads the next documents of a commit off the loop, and then examines them on the loop. */
-    private void examineBeside(CommitExamination examination) {
+    private void examineOffLoop(CommitExamination examination) {
         CommitExamination.Slice slice = examination.nextSlice();
         offload.run(slice::read, failure -> {
-            examination.returned();
+            examination.endRead();
             if (failure != null) {
                 examination.skip();
             }
@@ -146,15 +148,15 @@ public final class LiveQueries {
             finish(examinations.remove());
             examineWaiting();
         } else {
-            examineBeside(examination);
+            examineOffLoop(examination);
         }
     }
 
     private void examineWaiting() {
         while (!examinations.isEmpty()) {
             CommitExamination next = examinations.element();
-            if (!next.examineHere()) {
-                examineBeside(next);
+            if (!next.examineInline()) {
+                examineOffLoop(next);
                 return;
             }
             finish(examinations.remove());
@@ -162,7 +164,7 @@ public final class LiveQueries {
     }
 
     /** Skips all waiting commits because there are too many, so every query on their collections counts as affected. */
-    private void giveUp() {
+    private void skipWaitingCommits() {
         for (CommitExamination examination : examinations) {
             examination.skip();
             finish(examination);
@@ -173,30 +175,30 @@ public final class LiveQueries {
     private void finish(CommitExamination examination) {
         examinedCommit = examination.commitId();
         for (String collection : examination.collections()) {
-            Audience audience = audiences.get(collection);
-            if (audience != null) {
-                audience.forEachUntestable(witness -> witness.skip(examination.commitId()));
+            CollectionWatchers watchers = watchersByCollection.get(collection);
+            if (watchers != null) {
+                watchers.forEachUntestable(watcher -> watcher.skip(examination.commitId()));
             }
         }
         examination.close();
-        tellConcerned();
+        notifyAffected();
     }
 
-    private void tellConcerned() {
-        List<LiveQuery> told = concerned;
-        concerned = new ArrayList<>();
-        told.forEach(LiveQuery::tellIfConcerned);
+    private void notifyAffected() {
+        List<LiveQuery> queries = affected;
+        affected = new ArrayList<>();
+        queries.forEach(LiveQuery::notifyIfAffected);
     }
 
     // ---- for queries and examinations
 
     @Nullable
-    Audience audience(String collection) {
-        return audiences.get(collection);
+    CollectionWatchers watchers(String collection) {
+        return watchersByCollection.get(collection);
     }
 
-    void concerned(LiveQuery query) {
-        concerned.add(query);
+    void addAffected(LiveQuery query) {
+        affected.add(query);
     }
 
     /** Returns the newest commit that every query has examined completely. */
@@ -239,7 +241,7 @@ public final class LiveQueries {
         if (systemRefresh == null) {
             systemRefresh = timers.after(systemRefreshMs.getAsLong(), () -> {
                 systemRefresh = null;
-                new ArrayList<>(ofSystemCollections).forEach(LiveQuery::tell);
+                new ArrayList<>(ofSystemCollections).forEach(LiveQuery::notifyListener);
                 if (!ofSystemCollections.isEmpty()) {
                     scheduleSystemRefresh();
                 }

@@ -61,20 +61,20 @@ public final class LiveQuery {
     // Tests documents on the loop; null if the query is not testable.
     private final @Nullable LiveReading reading;
     /** The query's watchers, by collection. */
-    private final SortedMap<String, List<Witness>> witnesses = new TreeMap<>();
+    private final SortedMap<String, List<Watcher>> watchers = new TreeMap<>();
 
     private Mode mode = Mode.RUN;
     private @Nullable Window window;
-    private long share;
+    private long reservedBytes;
     private final Map<DocumentId, @Nullable Entry> missed = new LinkedHashMap<>();
     private long missedBytes;
-    private boolean missedTooMuch;
-    private int loadsInVain;
+    private boolean missedOverflow;
+    private int wastedLoads;
     /** The newest commit that the loaded window includes. */
     private long since;
 
     private long lastStamp;
-    private boolean concerned;
+    private boolean affected;
 
     LiveQuery(LiveQueries queries, LiveSelect select, Listener listener) {
         this.queries = queries;
@@ -82,17 +82,16 @@ public final class LiveQuery {
         this.listener = listener;
         reading = select.isTestable() ? select.reading() : null;
         for (LiveTerm term : select.terms()) {
-            witnesses
-                    .computeIfAbsent(term.collection(), unused -> new ArrayList<>())
+            watchers.computeIfAbsent(term.collection(), unused -> new ArrayList<>())
                     .add(new JoinedCollection(this, term));
         }
         for (String collection : select.statement().collections()) {
-            witnesses.putIfAbsent(collection, List.of(new ObservedCollection(this)));
+            watchers.putIfAbsent(collection, List.of(new ObservedCollection(this)));
         }
     }
 
-    SortedMap<String, List<Witness>> witnesses() {
-        return witnesses;
+    SortedMap<String, List<Watcher>> watchers() {
+        return watchers;
     }
 
     public LiveSelect select() {
@@ -149,7 +148,7 @@ public final class LiveQuery {
         if (select.isRowWise()) {
             load();
         } else {
-            tell();
+            notifyListener();
         }
     }
 
@@ -163,7 +162,7 @@ public final class LiveQuery {
         mode = Mode.LOADING;
         since = commit;
         clearMissed();
-        missedTooMuch = false;
+        missedOverflow = false;
     }
 
     /** @param loaded null if the load has failed, or if the result is too large to be cached */
@@ -171,28 +170,28 @@ public final class LiveQuery {
         if (closed) {
             return;
         }
-        if (loaded == null || QueryThreshold.OBSERVER_FAILED_LOADS.isReachedBy(loadsInVain)) {
-            run();
-            tell();
+        if (loaded == null || QueryThreshold.OBSERVER_FAILED_LOADS.isReachedBy(wastedLoads)) {
+            stopCaching();
+            notifyListener();
             return;
         }
         missed.forEach((id, entry) -> change(loaded, id, entry));
         clearMissed();
-        if (missedTooMuch || loaded.isExhausted()) {
-            loadsInVain++;
+        if (missedOverflow || loaded.isExhausted()) {
+            wastedLoads++;
             load();
             return;
         }
-        loadsInVain = 0;
+        wastedLoads = 0;
         window = loaded;
         mode = Mode.KEPT;
-        checkShare(loaded);
+        reserveMemory(loaded);
         if (queries.isBehind(since)) {
             // The changes buffered during the load end in the middle of a commit, so the listener must wait for its
             // end.
-            concern();
+            markAffected();
         } else {
-            tell();
+            notifyListener();
         }
     }
 
@@ -209,17 +208,17 @@ public final class LiveQuery {
         try {
             switch (mode) {
                 case RUN -> {
-                    if (!concerned && (matches(after) || matches(before))) {
-                        concern();
+                    if (!affected && (matches(after) || matches(before))) {
+                        markAffected();
                     }
                 }
-                case LOADING -> miss(id, entry(id, after));
-                case KEPT -> keep(id, entry(id, after));
+                case LOADING -> bufferChange(id, entry(id, after));
+                case KEPT -> updateWindow(id, entry(id, after));
                 case QUEUED, PARKED -> {}
             }
         } catch (IbidException failure) { // running the query will tell what is wrong
-            run();
-            concern();
+            stopCaching();
+            markAffected();
         }
     }
 
@@ -239,13 +238,13 @@ public final class LiveQuery {
         return reading;
     }
 
-    private void miss(DocumentId id, @Nullable Entry entry) {
+    private void bufferChange(DocumentId id, @Nullable Entry entry) {
         long bytes = entry == null ? 0 : entry.bytes();
-        if (missedTooMuch
+        if (missedOverflow
                 || QueryThreshold.OBSERVER_MISSED_CHANGES.isReachedBy(missed.size())
                 || QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(missedBytes + bytes)
                 || !queries.memory().tryReserve(bytes)) {
-            missedTooMuch = true;
+            missedOverflow = true;
             clearMissed();
         } else {
             missed.put(id, entry);
@@ -259,7 +258,7 @@ public final class LiveQuery {
         missedBytes = 0;
     }
 
-    private void keep(DocumentId id, @Nullable Entry entry) {
+    private void updateWindow(DocumentId id, @Nullable Entry entry) {
         Window kept = window;
         if (kept == null) {
             throw new AssertionError("a kept result without a window");
@@ -268,9 +267,9 @@ public final class LiveQuery {
         if (kept.isExhausted()) {
             reload();
         } else {
-            checkShare(kept);
+            reserveMemory(kept);
             if (changed) {
-                concern();
+                markAffected();
             }
         }
     }
@@ -285,8 +284,8 @@ public final class LiveQuery {
             return;
         }
         switch (mode) {
-            case RUN -> concern();
-            case LOADING -> missedTooMuch = true;
+            case RUN -> markAffected();
+            case LOADING -> missedOverflow = true;
             case KEPT -> reload();
             case QUEUED, PARKED -> {}
         }
@@ -303,39 +302,39 @@ public final class LiveQuery {
     }
 
     /** Stops caching the result, so that the query runs for each delivery. */
-    private void run() {
+    private void stopCaching() {
         dropWindow();
         clearMissed();
         mode = Mode.RUN;
     }
 
     private void dropWindow() {
-        queries.memory().release(share);
-        share = 0;
+        queries.memory().release(reservedBytes);
+        reservedBytes = 0;
         window = null;
     }
 
     /** Charges the window's size to the memory account, and drops the window if it is too large. */
-    private void checkShare(Window kept) {
+    private void reserveMemory(Window kept) {
         if (!QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(kept.bytes())
-                && queries.memory().tryReserve(kept.bytes() - share)) {
-            share = kept.bytes();
+                && queries.memory().tryReserve(kept.bytes() - reservedBytes)) {
+            reservedBytes = kept.bytes();
         } else {
-            run();
+            stopCaching();
         }
     }
 
     /** Records that the result may have changed. The listener is notified when the whole commit has been examined. */
-    private void concern() {
-        if (!concerned) {
-            concerned = true;
-            queries.concerned(this);
+    private void markAffected() {
+        if (!affected) {
+            affected = true;
+            queries.addAffected(this);
         }
     }
 
-    void tellIfConcerned() {
-        if (concerned) {
-            tell();
+    void notifyIfAffected() {
+        if (affected) {
+            notifyListener();
         }
     }
 
@@ -343,8 +342,8 @@ public final class LiveQuery {
      * Notifies the listener, now or when it is ready. Must not be called while the window has seen only part of a
      * commit.
      */
-    void tell() {
-        concerned = false;
+    void notifyListener() {
+        affected = false;
         Window kept = window;
         if (closed || (kept == null && mode != Mode.RUN)) {
             return;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Watches the only collection of a live query, or a collection whose documents the query cannot test. */
-record ObservedCollection(LiveQuery query) implements Witness {
+record ObservedCollection(LiveQuery query) implements Watcher {
 
     @Override
     public @Nullable Typing typing() {

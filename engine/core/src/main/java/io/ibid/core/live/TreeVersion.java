@@ -70,14 +70,14 @@ final class TreeVersion {
     }
 
     EntryTree.@Nullable Node tree() {
-        Deque<TreeVersion> unmade = new ArrayDeque<>();
+        Deque<TreeVersion> pending = new ArrayDeque<>();
         TreeVersion at = this;
         for (TreeVersion earlier = at.before; earlier != null; earlier = at.before) {
-            unmade.push(at);
+            pending.push(at);
             at = earlier;
         }
         EntryTree.Node made = at.tree;
-        for (TreeVersion version : unmade) {
+        for (TreeVersion version : pending) {
             for (Change change : version.changes) {
                 made = change.in(made, order);
             }

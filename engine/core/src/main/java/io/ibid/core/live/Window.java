@@ -159,7 +159,7 @@ final class Window {
     }
 
     private boolean putInWhole(@Nullable Entry old, Entry entry) {
-        if (old != null && old.saysTheSame(entry) && order.compare(old, entry) == 0) {
+        if (old != null && old.hasSameRow(entry) && order.compare(old, entry) == 0) {
             return false;
         }
         changes.add(new TreeVersion.Change(old, entry));
@@ -170,7 +170,7 @@ final class Window {
 
     /** Replaces an entry by one that has the same position. */
     private boolean replace(Entry old, Entry entry) {
-        if (old.saysTheSame(entry)) {
+        if (old.hasSameRow(entry)) {
             return false;
         }
         tree = EntryTree.replace(tree, entry, order);
@@ -199,12 +199,12 @@ final class Window {
      */
     boolean remove(DocumentId id) {
         if (whole) {
-            Entry gone = byId.remove(id);
-            if (gone != null) {
-                changes.add(new TreeVersion.Change(gone, null));
-                bytes -= gone.bytes();
+            Entry removed = byId.remove(id);
+            if (removed != null) {
+                changes.add(new TreeVersion.Change(removed, null));
+                bytes -= removed.bytes();
             }
-            return gone != null;
+            return removed != null;
         }
         Entry old = byId.get(id);
         return old != null && isSeen(end, drop(old));

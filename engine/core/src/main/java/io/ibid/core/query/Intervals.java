@@ -75,11 +75,11 @@ final class Intervals<T> {
         int middle = (from + to) >>> 1;
         build(from, middle);
         build(middle + 1, to);
-        Value high = farther(sorted.get(middle).high, reach.get((from + middle) >>> 1));
-        reach.set(middle, middle + 1 == to ? high : farther(high, reach.get((middle + 1 + to) >>> 1)));
+        Value high = higherBound(sorted.get(middle).high, reach.get((from + middle) >>> 1));
+        reach.set(middle, middle + 1 == to ? high : higherBound(high, reach.get((middle + 1 + to) >>> 1)));
     }
 
-    private static @Nullable Value farther(@Nullable Value a, @Nullable Value b) {
+    private static @Nullable Value higherBound(@Nullable Value a, @Nullable Value b) {
         return a == null || b == null ? null : ValueOrder.compare(a, b) >= 0 ? a : b;
     }
 

@@ -69,7 +69,7 @@ public final class LiveReading {
      *
      * @param keys the result of {@link #keys}
      */
-    public long place(DocumentId id, List<Value> keys) {
+    public long sortPrefix(DocumentId id, List<Value> keys) {
         if (keys.isEmpty()) {
             return OrderedKey.prefix(id.value());
         }

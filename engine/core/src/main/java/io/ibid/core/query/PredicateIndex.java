@@ -44,7 +44,7 @@ public final class PredicateIndex<T> {
             this.path = path;
         }
 
-        long sharers(Criterion criterion) {
+        long entriesSharing(Criterion criterion) {
             return switch (criterion) {
                 case Criterion.OneOf oneOf ->
                     oneOf.values().stream()
@@ -69,21 +69,21 @@ public final class PredicateIndex<T> {
      */
     public @Nullable List<Criterion> leastShared(List<List<Criterion>> alternatives) {
         return alternatives.stream()
-                .min(Comparator.comparingLong(this::sharers))
+                .min(Comparator.comparingLong(this::entriesSharing))
                 .orElse(null);
     }
 
     /** Returns the number of indexed criteria that share a value with these, or whose ranges overlap them. */
-    public long sharers(List<Criterion> criteria) {
-        long sharers = 0;
+    public long entriesSharing(List<Criterion> criteria) {
+        long entriesSharing = 0;
         for (Criterion criterion : criteria) {
             for (Field<T> field : fields) {
                 if (field.path.equals(criterion.path())) {
-                    sharers += field.sharers(criterion);
+                    entriesSharing += field.entriesSharing(criterion);
                 }
             }
         }
-        return sharers;
+        return entriesSharing;
     }
 
     /** @param criteria null if the query may select any document */

@@ -48,7 +48,7 @@ public final class Statement {
     private final StatementOptions options;
     private final Program program;
     private final StatementKind kind;
-    private final StatementKind carries;
+    private final StatementKind innerKind;
     private final boolean forServers;
     private final Scope.Layout layout;
     private final String[] parameters;
@@ -67,7 +67,7 @@ public final class Statement {
         program = preparation.program(command);
         StatementKind written = StatementKind.of(command);
         kind = preparation.isProfiled() ? written.profiled() : written;
-        carries = StatementKind.of(command.carried());
+        innerKind = StatementKind.of(command.inner());
         forServers = preparation.isForServers();
         int terms = program.selections().stream()
                 .mapToInt(selection -> selection.terms().size())
@@ -89,7 +89,7 @@ public final class Statement {
         options = prepared.options;
         program = prepared.program;
         kind = prepared.kind;
-        carries = prepared.carries;
+        innerKind = prepared.innerKind;
         forServers = prepared.forServers;
         layout = prepared.layout;
         parameters = prepared.parameters;
@@ -200,7 +200,7 @@ public final class Statement {
     private static List<String> collections(Program program, boolean system) {
         List<Term> terms = new ArrayList<>();
         program.selections().forEach(selection -> terms.addAll(selection.terms()));
-        Term written = program.carried().target();
+        Term written = program.inner().target();
         if (written != null) {
             terms.add(written);
         }
@@ -215,7 +215,7 @@ public final class Statement {
 
     /** Returns whether the statement, or its inner statement, changes a {@code system:} collection. */
     public boolean changesSystemCollection() {
-        Term target = program.carried().target();
+        Term target = program.inner().target();
         return target != null && target.system();
     }
 
@@ -229,8 +229,8 @@ public final class Statement {
      * Returns the kind of the inner statement of EXPLAIN, ADVISE or PROFILE, and otherwise this statement's own kind. A
      * caller that may not run that kind may not run this statement either.
      */
-    public StatementKind carries() {
-        return carries;
+    public StatementKind innerKind() {
+        return innerKind;
     }
 
     /**
@@ -253,7 +253,7 @@ public final class Statement {
                             kind.text() + " cannot be executed in a transaction, in an observer or on a snapshot",
                             text,
                             0)
-                    : QueryException.unplaced(
+                    : QueryException.withoutPosition(
                             STORE_TRANSACTION_READ_ONLY,
                             "A mutating DQL query was attempted using a read-only transaction.");
         }
@@ -269,7 +269,7 @@ public final class Statement {
             };
         } catch (RuntimeException failure) {
             scope.releaseMemory();
-            throw execution.told(failure);
+            throw execution.withPrefix(failure);
         }
     }
 
@@ -294,7 +294,7 @@ public final class Statement {
                 default -> throw new AssertionError(program);
             };
         } catch (RuntimeException failure) {
-            throw execution.told(failure);
+            throw execution.withPrefix(failure);
         } finally {
             scope.releaseMemory();
         }

@@ -103,7 +103,7 @@ public final class SubscriptionQuery implements RowFilter {
 
     private static SubscriptionQuery prepare(
             String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
-        return new Making(text, options, arguments, nestingMax).query();
+        return new Builder(text, options, arguments, nestingMax).query();
     }
 
     /** Rebuilds a query from its {@link #canonicalText} and {@link #arguments}, on this peer or another. */
@@ -115,7 +115,7 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /** The inputs and steps of preparing one query. */
-    private record Making(String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
+    private record Builder(String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
 
         SubscriptionQuery query() {
             if (!(Parser.parse(text, nestingMax) instanceof Command.Select select)) {
@@ -385,7 +385,7 @@ public final class SubscriptionQuery implements RowFilter {
 
     /** Returns the canonical text without its condition. */
     public String unfilteredText() {
-        return Making.head(term);
+        return Builder.head(term);
     }
 
     /** Returns the size of the canonical text and the arguments, as they are sent to remote peers. */

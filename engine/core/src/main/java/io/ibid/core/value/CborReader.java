@@ -12,7 +12,7 @@ public final class CborReader {
      * The greatest initial capacity of a container. Counts are untrusted, and 256 nested containers that each claim the
      * whole input would exhaust the memory.
      */
-    private static final int ROOM_MAX = 64;
+    private static final int INITIAL_CAPACITY_MAX = 64;
 
     private static final double TWO_TO_64 = 0x1p64;
 
@@ -283,7 +283,7 @@ public final class CborReader {
         if (info != INDEFINITE) {
             int count = length(info, 1);
             budget.charge((long) ParseBudget.ELEMENT_BYTES * count);
-            List<Value> elements = new ArrayList<>(Math.min(count, ROOM_MAX));
+            List<Value> elements = new ArrayList<>(Math.min(count, INITIAL_CAPACITY_MAX));
             for (int i = 0; i < count; i++) {
                 elements.add(value(depth));
             }
@@ -300,16 +300,16 @@ public final class CborReader {
     }
 
     private Value struct(int info, int depth) {
-        boolean endless = info == INDEFINITE;
-        if (endless) {
+        boolean indefinite = info == INDEFINITE;
+        if (indefinite) {
             indefinite();
         }
-        int count = endless ? 0 : length(info, 2);
+        int count = indefinite ? 0 : length(info, 2);
         budget.charge(ParseBudget.STRUCT_BYTES);
-        Value.Struct.Builder fields = Value.Struct.builder(Math.min(count, ROOM_MAX));
+        Value.Struct.Builder fields = Value.Struct.builder(Math.min(count, INITIAL_CAPACITY_MAX));
         int before = 0;
         int beforeEnd = 0;
-        for (int i = 0; endless ? in.peek() != CborWriter.BREAK : i < count; i++) {
+        for (int i = 0; indefinite ? in.peek() != CborWriter.BREAK : i < count; i++) {
             int start = in.position();
             int initial = in.u8();
             if (initial >> 5 != CborWriter.TEXT) {
@@ -325,7 +325,7 @@ public final class CborReader {
             beforeEnd = in.position();
             fields.put(name, value(depth));
         }
-        if (endless) {
+        if (indefinite) {
             in.skip(1);
         }
         return fields.build();

@@ -62,7 +62,7 @@ public final class OrderedTuple {
     /** Finds the ends of bodies without decoding them. A negative end means that the limit was reached first. */
     private record BodyScan(byte[] bytes, int limit, int mask) {
 
-        private static final int CUT = -1;
+        private static final int TRUNCATED = -1;
 
         int at(int position) {
             return (bytes[position] & 0xff) ^ mask;
@@ -70,7 +70,7 @@ public final class OrderedTuple {
 
         int end(int start, int depth) {
             if (start >= limit) {
-                return CUT;
+                return TRUNCATED;
             }
             return switch (at(start)) {
                 case OrderedKeyWriter.FALSE,
@@ -96,7 +96,7 @@ public final class OrderedTuple {
             while (at < limit && (at(at) & 1) == more) {
                 at++;
             }
-            return at < limit ? at + 1 : CUT;
+            return at < limit ? at + 1 : TRUNCATED;
         }
 
         private int text(int start) {
@@ -104,7 +104,7 @@ public final class OrderedTuple {
             while (at < limit && at(at) != OrderedKeyWriter.END) {
                 at++;
             }
-            return at < limit ? at + 1 : CUT;
+            return at < limit ? at + 1 : TRUNCATED;
         }
 
         private int array(int start, int depth) {
@@ -112,7 +112,7 @@ public final class OrderedTuple {
             while (at >= 0 && at < limit && at(at) != OrderedKeyWriter.END) {
                 at = end(at, depth);
             }
-            return at >= 0 && at < limit ? at + 1 : CUT;
+            return at >= 0 && at < limit ? at + 1 : TRUNCATED;
         }
 
         private int struct(int start, int depth) {
@@ -122,9 +122,9 @@ public final class OrderedTuple {
                     throw new MalformedException("Non-string field name in a key, at byte " + at);
                 }
                 at = text(at + 1);
-                at = at < 0 ? CUT : end(at, depth);
+                at = at < 0 ? TRUNCATED : end(at, depth);
             }
-            return at >= 0 && at < limit ? at + 1 : CUT;
+            return at >= 0 && at < limit ? at + 1 : TRUNCATED;
         }
     }
 }

@@ -18,7 +18,7 @@ public final class OrderedTupleWriter {
     private final ByteWriter out;
     private final OrderedKeyWriter keys;
     private final int bodyBytesMax;
-    private boolean isCut;
+    private boolean isTruncated;
 
     private OrderedTupleWriter(ByteWriter out, int bodyBytesMax) {
         this.out = out;
@@ -27,7 +27,7 @@ public final class OrderedTupleWriter {
     }
 
     /** Returns a writer that truncates long bodies. */
-    public static OrderedTupleWriter cutting(ByteWriter out) {
+    public static OrderedTupleWriter truncating(ByteWriter out) {
         return new OrderedTupleWriter(out, BODY_BYTES_MAX);
     }
 
@@ -57,7 +57,7 @@ public final class OrderedTupleWriter {
     private void finish(int start, boolean descending) {
         if (out.size() - start > bodyBytesMax) {
             out.truncate(start + bodyBytesMax);
-            isCut = true;
+            isTruncated = true;
         }
         if (descending) {
             byte[] buffer = out.buffer();
@@ -68,8 +68,8 @@ public final class OrderedTupleWriter {
     }
 
     /** Returns whether a body was truncated. */
-    public boolean isCut() {
-        return isCut;
+    public boolean isTruncated() {
+        return isTruncated;
     }
 
     /**

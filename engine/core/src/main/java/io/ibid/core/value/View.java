@@ -42,6 +42,7 @@ public final class View {
                 : new View(bytes, BinaryLayout.start(range), BinaryLayout.end(range));
     }
 
+    /** Returns whether both views have the same bytes, and so the same values and types. */
     public boolean hasSameBytes(View other) {
         return Arrays.equals(bytes, start, limit, other.bytes, other.start, other.limit);
     }
@@ -248,11 +249,6 @@ public final class View {
             }
             default -> ValueOrder.compare(toValue(), other);
         };
-    }
-
-    /** Returns whether both views have the same bytes, and so the same values and types. */
-    public boolean isIdenticalTo(View other) {
-        return Arrays.equals(bytes, start, limit, other.bytes, other.start, other.limit);
     }
 
     /** Appends the body of the value's {@link OrderedKey}. */

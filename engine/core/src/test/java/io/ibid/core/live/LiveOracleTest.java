@@ -192,11 +192,11 @@ public class LiveOracleTest {
             live.upsert("{\"_id\":\"3\",\"b\":1,\"n\":6}");
             live.settle();
             assertThat(watcher.lines()).containsExactly("{\"_id\":{\"l\":\"2\",\"r\":\"3\"},\"m\":6,\"n\":5}");
-            int told = watcher.deliveries;
+            int queries = watcher.deliveries;
             live.upsert("{\"_id\":\"3\",\"b\":2}");
             live.settle();
             assertThat(watcher.lines()).isEmpty();
-            assertThat(watcher.deliveries).isEqualTo(told + 1);
+            assertThat(watcher.deliveries).isEqualTo(queries + 1);
         }
     }
 

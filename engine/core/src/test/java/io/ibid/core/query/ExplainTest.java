@@ -132,7 +132,7 @@ class ExplainTest {
     void it_is_no_query_to_observe_and_runs_where_a_select_does() {
         Statement statement = Statement.prepare("EXPLAIN DELETE FROM movies", StatementOptions.FLEXIBLE);
         assertThat(statement.kind()).isEqualTo(StatementKind.EXPLAIN);
-        assertThat(statement.carries()).isEqualTo(StatementKind.DELETE);
+        assertThat(statement.innerKind()).isEqualTo(StatementKind.DELETE);
         assertThat(statement.isReadOnly()).isTrue();
         assertThat(statement.kind().queryType()).isEqualTo("select");
         assertThat(org.assertj.core.api.Assertions.catchThrowable(statement::requireObservable))

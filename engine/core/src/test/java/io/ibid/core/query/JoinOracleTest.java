@@ -62,8 +62,8 @@ public class JoinOracleTest {
             "Plan.Join.gate present",
             "Plan.Join.outer false",
             "Plan.Join.outer true",
-            "Plan.Spans.Sought",
-            "Projector.Together");
+            "Plan.Spans.Correlated",
+            "Projector.AllDocuments");
 
     private final SortedMap<String, List<String>> leadingKeys = new TreeMap<>();
     private final Coverage coverage = new Coverage();

@@ -249,7 +249,7 @@ class JoinPlanTest {
         @Override
         public void check() {
             if (left[0]-- == 0) {
-                throw QueryException.unplaced(ErrorCode.QUERY_EXECUTION, "cancelled");
+                throw QueryException.withoutPosition(ErrorCode.QUERY_EXECUTION, "cancelled");
             }
         }
 

@@ -144,7 +144,7 @@ class ProfileTest {
         Statement statement = Statement.prepare("PROFILE DELETE FROM cars", StatementOptions.FLEXIBLE);
         assertThat(statement.kind()).isEqualTo(StatementKind.PROFILED_MUTATION);
         assertThat(statement.kind().isMutation()).isTrue();
-        assertThat(statement.carries()).isEqualTo(StatementKind.DELETE);
+        assertThat(statement.innerKind()).isEqualTo(StatementKind.DELETE);
         assertThat(dql.error("PROFILE CREATE INDEX i ON cars (a)")).startsWith("query/invalid");
     }
 }

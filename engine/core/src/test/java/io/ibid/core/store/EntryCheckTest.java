@@ -123,7 +123,7 @@ class EntryCheckTest {
                 sound.key(),
                 new byte[] {Entry.TYPED},
                 "its value is wrong: by_a of cars, document theirs");
-        expectPut("index entries", sound.key(), new byte[] {Entry.CUT}, "its flags are invalid");
+        expectPut("index entries", sound.key(), new byte[] {Entry.TRUNCATED}, "its flags are invalid");
         expectPut("index entries", sound.key(), new byte[] {64}, "its flags are invalid");
         expectPut("index entries", new byte[] {Keys.INDEX_ENTRIES, 1, 0x37}, new byte[0], "");
     }

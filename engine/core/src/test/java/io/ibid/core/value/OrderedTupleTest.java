@@ -55,13 +55,13 @@ class OrderedTupleTest {
     private Tuple tuple(int size, boolean[] descending) {
         List<Value> values = new ArrayList<>();
         ByteWriter out = new ByteWriter();
-        OrderedTupleWriter tuple = OrderedTupleWriter.cutting(out);
+        OrderedTupleWriter tuple = OrderedTupleWriter.truncating(out);
         for (int i = 0; i < size; i++) {
             Value value = pool.get(random.nextInt(pool.size()));
             values.add(value);
             tuple.append(value, descending[i]);
         }
-        assertThat(tuple.isCut()).isFalse();
+        assertThat(tuple.isTruncated()).isFalse();
         return new Tuple(values, descending, out.toByteArray(), tuple.kinds());
     }
 
@@ -110,8 +110,8 @@ class OrderedTupleTest {
             if (!(value instanceof Value.Missing)) {
                 ByteWriter one = new ByteWriter();
                 ByteWriter other = new ByteWriter();
-                OrderedTupleWriter first = OrderedTupleWriter.cutting(one);
-                OrderedTupleWriter second = OrderedTupleWriter.cutting(other);
+                OrderedTupleWriter first = OrderedTupleWriter.truncating(one);
+                OrderedTupleWriter second = OrderedTupleWriter.truncating(other);
                 first.append(value, true);
                 second.append(new View(BinaryForm.encode(value)), true);
                 assertThat(other.toByteArray()).isEqualTo(one.toByteArray());
@@ -125,16 +125,16 @@ class OrderedTupleTest {
         String start = "x".repeat(OrderedTupleWriter.BODY_BYTES_MAX - 1);
         for (boolean descending : new boolean[] {false, true}) {
             ByteWriter out = new ByteWriter();
-            OrderedTupleWriter tuple = OrderedTupleWriter.cutting(out);
+            OrderedTupleWriter tuple = OrderedTupleWriter.truncating(out);
             tuple.append(Value.of(start + "y"), descending);
             tuple.append(Value.of("next"), descending);
-            assertThat(tuple.isCut()).isTrue();
+            assertThat(tuple.isTruncated()).isTrue();
             int end = OrderedTuple.end(out.toByteArray(), 0, descending);
             assertThat(end).isEqualTo(-OrderedTupleWriter.BODY_BYTES_MAX);
             assertThat(OrderedTuple.end(out.toByteArray(), -end, descending)).isEqualTo(out.size());
             for (Value other : List.of(Value.of(start.substring(1)), Value.of("y"), Value.of("w"), Value.of(5))) {
                 ByteWriter its = new ByteWriter();
-                OrderedTupleWriter.cutting(its).append(other, descending);
+                OrderedTupleWriter.truncating(its).append(other, descending);
                 int order = ValueOrder.compare(Value.of(start + "y"), other);
                 assertThat(Integer.signum(Arrays.compareUnsigned(out.toByteArray(), its.toByteArray())))
                         .isEqualTo(Integer.signum(descending ? -order : order));
@@ -143,10 +143,10 @@ class OrderedTupleTest {
             assertThatThrownBy(() -> OrderedTuple.end(cut, 0, descending)).isInstanceOf(MalformedException.class);
         }
         ByteWriter exact = new ByteWriter();
-        OrderedTupleWriter tuple = OrderedTupleWriter.cutting(exact);
+        OrderedTupleWriter tuple = OrderedTupleWriter.truncating(exact);
         tuple.append(Value.of(start.substring(1)), false);
         assertThat(exact.size()).isEqualTo(OrderedTupleWriter.BODY_BYTES_MAX);
-        assertThat(tuple.isCut()).isFalse();
+        assertThat(tuple.isTruncated()).isFalse();
         assertThat(OrderedTuple.end(exact.toByteArray(), 0, false)).isEqualTo(OrderedTupleWriter.BODY_BYTES_MAX);
     }
 
@@ -157,7 +157,7 @@ class OrderedTupleTest {
                 5,
                 generator -> {
                     ByteWriter out = new ByteWriter();
-                    OrderedTupleWriter.cutting(out).append(generator.value(), false);
+                    OrderedTupleWriter.truncating(out).append(generator.value(), false);
                     return out.toByteArray();
                 },
                 bytes -> OrderedTuple.end(bytes, 0, false));

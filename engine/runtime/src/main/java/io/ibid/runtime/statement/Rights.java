@@ -57,7 +57,7 @@ public record Rights(boolean server, boolean inMemory) {
 
     /** What a PROFILE, EXPLAIN or ADVISE carries needs the same rights as alone. */
     private static StatementKind decisiveKind(Statement statement) {
-        return AccessRules.of(statement.kind()) == AccessRule.READ ? statement.carries() : statement.kind();
+        return AccessRules.of(statement.kind()) == AccessRule.READ ? statement.innerKind() : statement.kind();
     }
 
     private static void requireRules(Statement statement, ExecuteOptions how) {

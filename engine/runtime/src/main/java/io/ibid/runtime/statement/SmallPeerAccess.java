@@ -25,8 +25,8 @@ record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
      *     empty collection
      */
     Statement restrict(Statement statement) {
-        if (statement.carries() != StatementKind.SELECT) {
-            throw denied("run " + statement.carries().text());
+        if (statement.innerKind() != StatementKind.SELECT) {
+            throw denied("run " + statement.innerKind().text());
         }
         for (String collection : statement.collections()) {
             if (!mayReadAll(collection)) {

@@ -68,7 +68,7 @@ public record StatementAudit(AuditLog log, Actor actor, boolean recordsExports) 
         StatementKind written = StatementKind.of(command);
         // PROFILE runs the statement that it carries. EXPLAIN and ADVISE do not.
         StatementKind kind = written == StatementKind.PROFILE || written == StatementKind.PROFILED_MUTATION
-                ? StatementKind.of(command.carried())
+                ? StatementKind.of(command.inner())
                 : written;
         return switch (kind) {
             case EVICT, ALTER_SYSTEM, CREATE_INDEX, DROP_INDEX, ADVISE_AND_PROVISION, EXECUTE_FUNCTION -> kind;

@@ -37,7 +37,7 @@ public final class AccessChooser {
     private static final double SORTED_ROW = 1.5;
 
     private final Access access;
-    private final Demand demand;
+    private final RowRequirements requirements;
     private final Source source;
     private final Scope scope;
     private final Access.Candidates candidates;
@@ -47,10 +47,10 @@ public final class AccessChooser {
     private double total;
     private @Nullable List<Row> sample;
 
-    private AccessChooser(Access access, Demand demand, Source source, Scope scope, boolean exact) {
+    private AccessChooser(Access access, RowRequirements requirements, Source source, Scope scope, boolean exact) {
         this.exact = exact;
         this.access = access;
-        this.demand = demand;
+        this.requirements = requirements;
         this.source = source;
         this.scope = scope;
         candidates = access.candidates(source.indexes());
@@ -79,22 +79,23 @@ public final class AccessChooser {
     }
 
     /** Chooses the access path for an execution, and skips the estimates that cannot change the choice. */
-    static Choice choose(Access access, Demand demand, Source source, Scope scope) {
-        return choose(access, demand, source, scope, false);
+    static Choice choose(Access access, RowRequirements requirements, Source source, Scope scope) {
+        return choose(access, requirements, source, scope, false);
     }
 
     /** Chooses the access path, and estimates its cost. */
-    public static Choice price(Access access, Demand demand, Source source, Scope scope) {
-        return choose(access, demand, source, scope, true);
+    public static Choice price(Access access, RowRequirements requirements, Source source, Scope scope) {
+        return choose(access, requirements, source, scope, true);
     }
 
-    private static Choice choose(Access access, Demand demand, Source source, Scope scope, boolean exact) {
-        IndexOrder byId = demand.order() == null ? IndexOrder.NONE : IndexOrder.ofIds(demand.order());
+    private static Choice choose(
+            Access access, RowRequirements requirements, Source source, Scope scope, boolean exact) {
+        IndexOrder byId = requirements.order() == null ? IndexOrder.NONE : IndexOrder.ofIds(requirements.order());
         if (access.isSettled()) {
             boolean ordered = byId == IndexOrder.FORWARD && access.isSorted();
-            return new Choice(access.plain(), ordered || demand.takesAnyOrder(), 0, 0);
+            return new Choice(access.plain(), ordered || requirements.takesAnyOrder(), 0, 0);
         }
-        AccessChooser chooser = new AccessChooser(access, demand, source, scope, exact);
+        AccessChooser chooser = new AccessChooser(access, requirements, source, scope, exact);
         chooser.candidates
                 .unknown()
                 .forEach(name -> scope.warnings()
@@ -105,29 +106,29 @@ public final class AccessChooser {
 
     private Choice choose(IndexOrder byId) {
         if (candidates.indexes().isEmpty() && !access.isInner()) {
-            Option scan = ScanWay.of(this, access, source, byId, false);
+            Option scan = DocumentScanPath.of(this, access, source, byId, false);
             return new Choice(
                     access.filtered(scan.scan(), uncovered(scan.covered())),
-                    scan.ordered() || demand.takesAnyOrder(),
+                    scan.ordered() || requirements.takesAnyOrder(),
                     0,
                     Double.POSITIVE_INFINITY);
         }
         total = source.estimate(access.term().collection());
-        List<Way> ways = new ArrayList<>();
+        List<IndexPath> paths = new ArrayList<>();
         for (IndexShape index : candidates.indexes()) {
-            Way way = way(index, restrictions, demand);
-            if (way != null) {
-                ways.add(way);
+            IndexPath path = path(index, restrictions, requirements);
+            if (path != null) {
+                paths.add(path);
             }
         }
         boolean alone = !exact
-                && ways.size() == 1
+                && paths.size() == 1
                 && !access.isInner()
                 && restrictions.stream().noneMatch(restriction -> restriction instanceof Restriction.Any);
-        double settled = alone ? ScanWay.leastCost(this, access, byId) : 0;
+        double settled = alone ? DocumentScanPath.leastCost(this, access, byId) : 0;
         List<Option> options = new ArrayList<>();
-        for (Way way : ways) {
-            options.add(option(way, restrictions, demand, settled));
+        for (IndexPath path : paths) {
+            options.add(option(path, restrictions, requirements, settled));
         }
         List<Option> singles = List.copyOf(options);
         IndexCombinations combinations = new IndexCombinations(this, access, candidates.indexes(), restrictions);
@@ -137,15 +138,18 @@ public final class AccessChooser {
         options.addAll(combinations.unions());
         options.addAll(combinations.intersections(singles));
         if (access.directives().preferOrder()
-                && !demand.takesAnyOrder()
+                && !requirements.takesAnyOrder()
                 && singles.stream().anyMatch(Option::ordered)) {
             options.removeIf(option -> !option.ordered());
         } else if (!access.isInner() && (access.directives().indexes() == null || options.isEmpty())) {
-            options.add(ScanWay.of(this, access, source, byId, true));
+            options.add(DocumentScanPath.of(this, access, source, byId, true));
         }
         if (options.isEmpty()) {
             return new Choice(
-                    access.plain(), byId == IndexOrder.FORWARD || demand.takesAnyOrder(), 0, Double.POSITIVE_INFINITY);
+                    access.plain(),
+                    byId == IndexOrder.FORWARD || requirements.takesAnyOrder(),
+                    0,
+                    Double.POSITIVE_INFINITY);
         }
         Option best = options.getFirst();
         for (Option option : options) {
@@ -153,7 +157,7 @@ public final class AccessChooser {
         }
         return new Choice(
                 access.filtered(best.scan(), uncovered(best.covered())),
-                best.ordered() || demand.takesAnyOrder(),
+                best.ordered() || requirements.takesAnyOrder(),
                 best.presorted(),
                 best.cost());
     }
@@ -170,13 +174,13 @@ public final class AccessChooser {
 
     /** Returns the access path through one index, or null if the index is of no use. */
     @Nullable
-    Option single(IndexShape index, List<Restriction> conditions, Demand demanded) {
-        Way way = way(index, conditions, demanded);
-        return way == null ? null : option(way, conditions, demanded, 0);
+    Option single(IndexShape index, List<Restriction> conditions, RowRequirements required) {
+        IndexPath path = path(index, conditions, required);
+        return path == null ? null : option(path, conditions, required, 0);
     }
 
     /** What an index offers to the query, before its entries are estimated. */
-    private record Way(
+    private record IndexPath(
             IndexShape index,
             IndexSpans spans,
             Plan.EntryOrder order,
@@ -184,69 +188,70 @@ public final class AccessChooser {
             int presorted,
             Plan.@Nullable Covering covering) {}
 
-    private @Nullable Way way(IndexShape index, List<Restriction> conditions, Demand demanded) {
+    private @Nullable IndexPath path(IndexShape index, List<Restriction> conditions, RowRequirements required) {
         IndexSpans spans = spans(index, conditions);
         if (spans == null || (spans.includeMissing() && !index.includeMissing())) {
             return null;
         }
-        List<Demand.OrderKey> wanted = demanded.order();
+        List<RowRequirements.OrderKey> wanted = required.order();
         Plan.EntryOrder order = wanted == null ? null : IndexOrder.of(index, spans, wanted);
         boolean ordered = order != null;
         int presorted = 0;
         if (!ordered && wanted != null && !exact && limit < Double.POSITIVE_INFINITY && isConstant(index, conditions)) {
             int fixed = spans.fixedKeys();
-            IndexOrder.Beginning beginning = IndexOrder.beginning(index.keys(), fixed, fixed, wanted);
-            if (beginning.direction() != IndexOrder.NONE) {
-                order = beginning.direction().isReverse() ? Plan.EntryOrder.REVERSE : Plan.EntryOrder.FORWARD;
-                presorted = beginning.keys();
+            IndexOrder.SortedPrefix sortedPrefix = IndexOrder.sortedPrefix(index.keys(), fixed, fixed, wanted);
+            if (sortedPrefix.direction() != IndexOrder.NONE) {
+                order = sortedPrefix.direction().isReverse() ? Plan.EntryOrder.REVERSE : Plan.EntryOrder.FORWARD;
+                presorted = sortedPrefix.keys();
             }
         }
-        FieldUse use = demanded.use();
+        FieldUse use = required.use();
         for (int number : uncovered(spans.covered())) {
             if (!use.isCoveredBy(index)) {
                 break; // it stays so
             }
             use = use.and(access.conditions().get(number).use());
         }
-        boolean sorted = !demanded.takesAnyOrder();
+        boolean sorted = !required.takesAnyOrder();
         Plan.Covering covering = access.term().typing().equals(Typing.FLEXIBLE) && use.isCoveredBy(index)
                 ? covering(index, use, sorted && !ordered)
                 : null;
         boolean helps = covering != null || presorted > 0 || (ordered && sorted);
         return spans.keys() == 0 && (access.isInner() || !helps)
                 ? null
-                : new Way(index, spans, order == null ? Plan.EntryOrder.FORWARD : order, ordered, presorted, covering);
+                : new IndexPath(
+                        index, spans, order == null ? Plan.EntryOrder.FORWARD : order, ordered, presorted, covering);
     }
 
     /**
      * @param settled a cost below which the index wins. If even reading the whole index costs less, no estimate is made
      */
-    private Option option(Way way, List<Restriction> conditions, Demand demanded, double settled) {
-        IndexShape index = way.index();
-        List<Span> spans = way.spans().spans();
-        boolean[] covered = way.spans().covered();
+    private Option option(IndexPath path, List<Restriction> conditions, RowRequirements required, double settled) {
+        IndexShape index = path.index();
+        List<Span> spans = path.spans().spans();
+        boolean[] covered = path.spans().covered();
         boolean known = isConstant(index, conditions);
-        double each = ENTRY + (way.covering() == null ? FETCHED_DOCUMENT : 0);
-        double costMax = cost(total, spans.size(), each, covered, way.ordered());
+        double each = ENTRY + (path.covering() == null ? FETCHED_DOCUMENT : 0);
+        double costMax = cost(total, spans.size(), each, covered, path.ordered());
         boolean estimated = !(known && costMax < settled);
-        double entries = !estimated ? total : known ? estimate(index, spans) : sought(index, conditions);
+        double entries = !estimated ? total : known ? estimate(index, spans) : correlated(index, conditions);
         Plan scan = new Plan.IndexScan(
                 access.term(),
                 access.index(),
                 index,
                 known
                         ? new Plan.Spans.Known(
-                                way.spans().inDirection(way.order().reverse()))
-                        : new Plan.Spans.Sought(conditions, access.directives()),
-                way.order(),
-                way.covering(),
-                demanded.moves(index),
+                                path.spans().inDirection(path.order().reverse()))
+                        : new Plan.Spans.Correlated(conditions, access.directives()),
+                path.order(),
+                path.covering(),
+                required.moves(index),
                 estimated ? entries : Double.NaN);
-        double cost = estimated ? cost(entries, spans.size(), each, covered, way.ordered()) : costMax;
-        double byRuns = way.presorted() == 0 ? cost : costOfRuns(way, entries, each);
+        double cost = estimated ? cost(entries, spans.size(), each, covered, path.ordered()) : costMax;
+        double byRuns = path.presorted() == 0 ? cost : costOfRuns(path, entries, each);
         return byRuns < cost
-                ? new Option(scan, covered, entries, false, way.presorted(), byRuns)
-                : new Option(scan, covered, entries, way.ordered(), cost);
+                ? new Option(scan, covered, entries, false, path.presorted(), byRuns)
+                : new Option(scan, covered, entries, path.ordered(), cost);
     }
 
     /**
@@ -254,15 +259,15 @@ public final class AccessChooser {
      * the last needed row in that prefix must then be read. The run of the first entry serves as the estimate of their
      * number.
      */
-    private double costOfRuns(Way way, double entries, double each) {
-        IndexShape index = way.index();
-        List<Span> spans = way.spans().inDirection(way.order().reverse());
+    private double costOfRuns(IndexPath path, double entries, double each) {
+        IndexShape index = path.index();
+        List<Span> spans = path.spans().inDirection(path.order().reverse());
         double run = 0;
         if (!spans.isEmpty()) {
             try (IndexRows rows = source.scanIndex(
                     index,
                     spans.getFirst(),
-                    way.order().reverse(),
+                    path.order().reverse(),
                     access.term().typing(),
                     scope.limits)) {
                 if (rows.next()) {
@@ -270,7 +275,7 @@ public final class AccessChooser {
                 }
             }
         }
-        double needed = limit / Math.max(share(way.spans().covered()), 1.0 / Math.max(1, total));
+        double needed = limit / Math.max(share(path.spans().covered()), 1.0 / Math.max(1, total));
         double read = Math.min(entries, needed + run);
         return spans.size() * SPAN + read * (each + SORTED_ROW);
     }
@@ -294,8 +299,9 @@ public final class AccessChooser {
     @Nullable
     IndexSpans spans(IndexShape index, List<Restriction> conditions) {
         if (!isConstant(index, conditions)) {
-            SoughtSpans sought = SoughtSpans.of(index, conditions);
-            return new IndexSpans(List.of(Span.ALL), sought.keys(), 0, sought.covered(), sought.includeMissing());
+            CorrelatedSpans correlated = CorrelatedSpans.of(index, conditions);
+            return new IndexSpans(
+                    List.of(Span.ALL), correlated.keys(), 0, correlated.covered(), correlated.includeMissing());
         }
         try {
             return IndexSpans.of(index, conditions, scope, access.directives());
@@ -323,8 +329,8 @@ public final class AccessChooser {
         return Math.min(asked == 0 ? 0 : entries * spans.size() / asked, total);
     }
 
-    private double sought(IndexShape index, List<Restriction> conditions) {
-        return SoughtSpans.of(index, conditions).entries(index, conditions, sample(), total, source);
+    private double correlated(IndexShape index, List<Restriction> conditions) {
+        return CorrelatedSpans.of(index, conditions).entries(index, conditions, sample(), total, source);
     }
 
     /** Returns a sample of the documents. It is empty unless there are several indexes to choose from. */
@@ -332,7 +338,7 @@ public final class AccessChooser {
         List<Row> known = sample;
         if (known == null) {
             known = candidates.indexes().size() > 1
-                    ? SoughtSpans.sample(access.term().collection(), source)
+                    ? CorrelatedSpans.sample(access.term().collection(), source)
                     : List.of();
             sample = known;
         }
@@ -351,9 +357,9 @@ public final class AccessChooser {
     /** Estimates the cost of producing the needed rows, including a sort if one is required. */
     double cost(double entries, int spans, double each, boolean[] covered, boolean ordered) {
         double rows = entries * share(covered);
-        boolean streams = ordered || demand.takesAnyOrder();
+        boolean streams = ordered || requirements.takesAnyOrder();
         double read = streams && rows > limit ? entries * limit / rows : entries;
-        boolean sorted = !streams && demand.order() != null;
+        boolean sorted = !streams && requirements.order() != null;
         return spans * SPAN + read * each + (sorted ? rows * SORTED_ROW : 0);
     }
 
@@ -371,7 +377,7 @@ public final class AccessChooser {
     }
 
     SortedSet<Path> changed() {
-        return demand.changed();
+        return requirements.changed();
     }
 
     double total() {
@@ -383,7 +389,7 @@ public final class AccessChooser {
     }
 
     private double rowsNeeded() {
-        Plan.Bounds bounds = demand.bounds();
+        Plan.Bounds bounds = requirements.bounds();
         if (bounds == null || bounds.limit() == null) {
             return Double.POSITIVE_INFINITY;
         }

@@ -109,10 +109,10 @@ final class IndexCombinations {
     private AccessChooser.@Nullable Option byIndex(int number, Restriction branch) {
         List<Restriction> narrowed = new ArrayList<>(conditions);
         narrowed.set(number, branch);
-        Demand demand = new Demand(List.of(), FieldUse.WHOLE, null, chooser.changed());
+        RowRequirements requirements = new RowRequirements(List.of(), FieldUse.WHOLE, null, chooser.changed());
         AccessChooser.Option best = null;
         for (IndexShape index : indexes) {
-            AccessChooser.Option option = chooser.single(index, narrowed, demand);
+            AccessChooser.Option option = chooser.single(index, narrowed, requirements);
             if (option != null && (best == null || option.cost() < best.cost())) {
                 best = option;
             }
@@ -172,7 +172,7 @@ final class IndexCombinations {
     private AccessChooser.Option intersection(
             List<AccessChooser.Option> chosen, boolean[] covered, double read, double kept) {
         boolean flexible = access.term().typing().equals(Typing.FLEXIBLE);
-        boolean[] sure = flexible ? covered.clone() : chosen.getLast().covered();
+        boolean[] implied = flexible ? covered.clone() : chosen.getLast().covered();
         List<Plan.IndexScan> scans = new ArrayList<>();
         for (AccessChooser.Option option : chosen) {
             Plan.IndexScan scan = (Plan.IndexScan) option.scan();
@@ -187,8 +187,8 @@ final class IndexCombinations {
                     scan.entries()));
         }
         double each = chooser.entryCost() + DEDUPLICATED_ROW;
-        double cost = read * each + chooser.cost(kept, 2 * chosen.size(), chooser.fetchCost(), sure, false);
+        double cost = read * each + chooser.cost(kept, 2 * chosen.size(), chooser.fetchCost(), implied, false);
         Plan scan = new Plan.IntersectScan(access.term(), access.index(), scans, kept);
-        return new AccessChooser.Option(scan, sure, kept, false, cost);
+        return new AccessChooser.Option(scan, implied, kept, false, cost);
     }
 }

@@ -25,18 +25,18 @@ enum IndexOrder {
      * @param direction the direction in which the index is read; NONE if it does not matter or does not help
      * @param keys the number of requested keys by which the entries are sorted
      */
-    record Beginning(IndexOrder direction, int keys) {}
+    record SortedPrefix(IndexOrder direction, int keys) {}
 
     boolean isReverse() {
         return this == REVERSE || this == STABLE_REVERSE;
     }
 
     /** Returns the direction in which the ids come in the requested order, or NONE. */
-    static IndexOrder ofIds(List<Demand.OrderKey> wanted) {
-        Beginning beginning = beginning(List.of(), 0, 0, wanted);
-        return beginning.keys() < wanted.size()
+    static IndexOrder ofIds(List<RowRequirements.OrderKey> wanted) {
+        SortedPrefix sortedPrefix = sortedPrefix(List.of(), 0, 0, wanted);
+        return sortedPrefix.keys() < wanted.size()
                 ? NONE
-                : beginning.direction() == NONE ? FORWARD : beginning.direction();
+                : sortedPrefix.direction() == NONE ? FORWARD : sortedPrefix.direction();
     }
 
     /**
@@ -44,15 +44,15 @@ enum IndexOrder {
      * cannot. If reading one span after the other does not give that order, the spans may be merged. The keys that have
      * one value within each span are then not part of the order.
      */
-    static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<Demand.OrderKey> wanted) {
+    static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<RowRequirements.OrderKey> wanted) {
         int fixed = spans.fixedKeys();
         int last = QueryThreshold.MERGED_INDEX_SPANS.isExceededBy(spans.spans().size())
                 ? fixed
-                : Math.max(fixed, spans.steadyKeys());
+                : Math.max(fixed, spans.constantKeys());
         for (int from = fixed; from <= last; from++) {
-            Beginning beginning = beginning(index.keys(), fixed, from, wanted);
-            if (beginning.keys() == wanted.size()) {
-                IndexOrder direction = beginning.direction();
+            SortedPrefix sortedPrefix = sortedPrefix(index.keys(), fixed, from, wanted);
+            if (sortedPrefix.keys() == wanted.size()) {
+                IndexOrder direction = sortedPrefix.direction();
                 return new Plan.EntryOrder(
                         direction.isReverse(), direction == STABLE_REVERSE, from == fixed ? 0 : from);
             }
@@ -66,17 +66,18 @@ enum IndexOrder {
      * @param fixedKeys the number of leading keys that have a single value, and so fit any order
      * @param from the number of the first key that the entries are sorted by
      */
-    static Beginning beginning(List<IndexShape.Key> keys, int fixedKeys, int from, List<Demand.OrderKey> wanted) {
+    static SortedPrefix sortedPrefix(
+            List<IndexShape.Key> keys, int fixedKeys, int from, List<RowRequirements.OrderKey> wanted) {
         Set<Path> settled = new TreeSet<>();
         keys.subList(0, fixedKeys).forEach(key -> settled.add(key.path()));
         IndexOrder order = NONE;
         int at = from;
         int sorted = 0;
-        for (Demand.OrderKey next : wanted) {
+        for (RowRequirements.OrderKey next : wanted) {
             if (!settled.contains(next.path())) {
                 if (at == keys.size()) {
                     IndexOrder whole = next.path().equals(Term.ID) ? order.withIds(next.descending()) : NONE;
-                    return whole == NONE ? new Beginning(order, sorted) : new Beginning(whole, wanted.size());
+                    return whole == NONE ? new SortedPrefix(order, sorted) : new SortedPrefix(whole, wanted.size());
                 }
                 IndexShape.Key key = keys.get(at);
                 IndexOrder direction = next.descending() == key.descending() ? FORWARD : STABLE_REVERSE;
@@ -85,14 +86,14 @@ enum IndexOrder {
                 }
                 order = direction;
                 if (key.path().equals(Term.ID)) {
-                    return new Beginning(order, wanted.size()); // no two documents share it
+                    return new SortedPrefix(order, wanted.size()); // no two documents share it
                 }
                 settled.add(key.path());
                 at++;
             }
             sorted++;
         }
-        return new Beginning(order, sorted);
+        return new SortedPrefix(order, sorted);
     }
 
     /** Returns this direction extended by an order of the ids, or NONE if an index cannot provide both. */

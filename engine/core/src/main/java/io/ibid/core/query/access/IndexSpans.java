@@ -110,7 +110,7 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
     }
 
     /** Returns the number of leading keys that have a single value within each span. */
-    int steadyKeys() {
+    int constantKeys() {
         return spans.stream().mapToInt(span -> span.equal().size()).min().orElse(0);
     }
 

@@ -71,8 +71,8 @@ public final class RowEstimates {
      * Returns the entries of a scan. They may need estimating here, because the planner skips that if it has no choice.
      */
     private static double entries(Plan.IndexScan scan, Source source) {
-        if (scan.spans() instanceof Plan.Spans.Sought(List<Restriction> conditions, Directives directives)) {
-            return sought(scan, conditions, source);
+        if (scan.spans() instanceof Plan.Spans.Correlated(List<Restriction> conditions, Directives directives)) {
+            return correlated(scan, conditions, source);
         }
         return Double.isNaN(scan.entries()) ? known(scan, source) : scan.entries();
     }
@@ -87,13 +87,13 @@ public final class RowEstimates {
         return Math.min(entries, (double) source.estimate(scan.term().collection()));
     }
 
-    private static double sought(Plan.IndexScan scan, List<Restriction> conditions, Source source) {
+    private static double correlated(Plan.IndexScan scan, List<Restriction> conditions, Source source) {
         String collection = scan.term().collection();
-        return SoughtSpans.of(scan.shape(), conditions)
+        return CorrelatedSpans.of(scan.shape(), conditions)
                 .entries(
                         scan.shape(),
                         conditions,
-                        SoughtSpans.sample(collection, source),
+                        CorrelatedSpans.sample(collection, source),
                         (double) source.estimate(collection),
                         source);
     }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Selection(
         Access access,
-        Demand demand,
-        List<Joined> joins,
+        RowRequirements requirements,
+        List<JoinStep> joins,
         @Nullable Groups grouping,
         @Nullable Compiled having,
         @Nullable Projector projector,
@@ -50,9 +50,9 @@ public record Selection(
         if (settled != null) {
             return settled;
         }
-        AccessChooser.Choice choice = AccessChooser.choose(access, demand, source, scope);
+        AccessChooser.Choice choice = AccessChooser.choose(access, requirements, source, scope);
         Plan rows = choice.rows();
-        for (Joined join : joins) {
+        for (JoinStep join : joins) {
             rows = join.over(rows, source, scope);
         }
         return over(rows, choice.ordered() && grouping == null, choice.presorted());
@@ -84,6 +84,15 @@ public record Selection(
     /** Returns this selection with a fixed plan for its rows. */
     public Selection settledOn(Plan rows) {
         return new Selection(
-                access, demand, joins, grouping, having, projector, distinct, sortKeys, bounds, over(rows, false, 0));
+                access,
+                requirements,
+                joins,
+                grouping,
+                having,
+                projector,
+                distinct,
+                sortKeys,
+                bounds,
+                over(rows, false, 0));
     }
 }

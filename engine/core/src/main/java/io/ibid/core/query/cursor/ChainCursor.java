@@ -5,11 +5,11 @@ import java.util.List;
 /** Reads its inputs one after the other. They share one set of seen ids, so each document is returned once. */
 final class ChainCursor implements Cursor {
     private final List<Cursor> inputs;
-    private final Seen seen;
+    private final SeenIds seen;
     private int at;
 
     /** @param seen the ids that the inputs have returned */
-    ChainCursor(List<Cursor> inputs, Seen seen) {
+    ChainCursor(List<Cursor> inputs, SeenIds seen) {
         this.inputs = inputs;
         this.seen = seen;
     }
@@ -27,6 +27,6 @@ final class ChainCursor implements Cursor {
     @Override
     public void close() {
         inputs.forEach(Cursor::close);
-        seen.forget();
+        seen.clear();
     }
 }

@@ -68,9 +68,9 @@ public final class Cursors {
             case Plan.SystemScan(Term term, int index) ->
                 new IteratorCursor(systemRows(term).iterator(), term.typing(), scope, index);
             case Plan.IdScan scan -> idScan(scan, null, scan);
-            case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new Seen(scope) : null, scan);
+            case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new SeenIds(scope) : null, scan);
             case Plan.UnionScan union -> {
-                Seen seen = new Seen(scope);
+                SeenIds seen = new SeenIds(scope);
                 List<Cursor> scans = new ArrayList<>();
                 for (Plan scan : union.scans()) {
                     scans.add(
@@ -86,7 +86,7 @@ public final class Cursors {
             case Plan.Given given -> throw new AssertionError("a mutation feeds its RETURNING itself");
             // The filter is fused with the scan, unless the profiler must time them separately.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
-            when !profiler.takesTime() -> scan(scan, condition, profiler.stats().tally(scan, false));
+            when !profiler.takesTime() -> scan(scan, condition, profiler.stats().counters(scan, false));
             case Plan.Filter(Plan input, Compiled condition, double share) ->
                 new FilterCursor(open(input), condition, scope);
             case Plan.Group group -> new GroupCursor(open(group.input()), scope, group);
@@ -126,9 +126,9 @@ public final class Cursors {
         }
     }
 
-    private Cursor scan(Plan.Scan scan, @Nullable Compiled condition, @Nullable Tally tally) {
+    private Cursor scan(Plan.Scan scan, @Nullable Compiled condition, @Nullable OperatorCounters counters) {
         readsDocuments(scan.index(), scan.term());
-        return new ScanCursor(scan, condition, tally, source, scope);
+        return new ScanCursor(scan, condition, counters, source, scope);
     }
 
     /**
@@ -136,13 +136,13 @@ public final class Cursors {
      *
      * @param owner the operator to which the fetched documents are attributed: this scan, or one that contains it
      */
-    IndexCursor indexScan(Plan.IndexScan scan, @Nullable Admission admission, Plan owner) {
+    IndexCursor indexScan(Plan.IndexScan scan, @Nullable IdFilter idFilter, Plan owner) {
         List<Span> spans = switch (scan.spans()) {
             case Plan.Spans.Known(List<Span> known) -> known;
-            case Plan.Spans.Sought sought -> sought(scan, sought, scope);
+            case Plan.Spans.Correlated correlated -> correlated(scan, correlated, scope);
         };
         readsDocuments(scan.index(), scan.term());
-        return new IndexCursor(scan, spans, source, scope, admission, profiler.meter(scan, owner));
+        return new IndexCursor(scan, spans, source, scope, idFilter, profiler.meter(scan, owner));
     }
 
     /**
@@ -157,15 +157,15 @@ public final class Cursors {
     }
 
     /** Returns the spans for the current rows of the earlier FROM terms. */
-    static List<Span> sought(Plan.IndexScan scan, Plan.Spans.Sought sought, Scope scope) {
-        return IndexSpans.of(scan.shape(), sought.conditions(), scope, sought.directives())
+    static List<Span> correlated(Plan.IndexScan scan, Plan.Spans.Correlated correlated, Scope scope) {
+        return IndexSpans.of(scan.shape(), correlated.conditions(), scope, correlated.directives())
                 .inDirection(scan.order().reverse());
     }
 
-    private Cursor idScan(Plan.IdScan scan, @Nullable Admission admission, Plan owner) {
+    private Cursor idScan(Plan.IdScan scan, @Nullable IdFilter idFilter, Plan owner) {
         Iterator<DocumentId> ids = Identifiers.of(scan.ids(), scope, text).iterator();
         readsDocuments(scan.index(), scan.term());
-        return new IdCursor(scan, ids, source, scope, admission, profiler.meter(scan, owner));
+        return new IdCursor(scan, ids, source, scope, idFilter, profiler.meter(scan, owner));
     }
 
     private List<Value.Struct> systemRows(Term term) {

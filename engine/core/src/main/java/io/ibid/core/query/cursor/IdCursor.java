@@ -14,22 +14,22 @@ final class IdCursor implements Cursor {
     private final Iterator<DocumentId> ids;
     private final Source source;
     private final Scope scope;
-    private final @Nullable Admission admission;
+    private final @Nullable IdFilter idFilter;
     private final Profiler.Meter meter;
 
-    /** @param admission null to return every document */
+    /** @param idFilter null to return every document */
     IdCursor(
             Plan.IdScan scan,
             Iterator<DocumentId> ids,
             Source source,
             Scope scope,
-            @Nullable Admission admission,
+            @Nullable IdFilter idFilter,
             Profiler.Meter meter) {
         this.scan = scan;
         this.ids = ids;
         this.source = source;
         this.scope = scope;
-        this.admission = admission;
+        this.idFilter = idFilter;
         this.meter = meter;
     }
 
@@ -43,7 +43,7 @@ final class IdCursor implements Cursor {
             meter.start();
             Row row = source.find(scan.term().collection(), id, scan.term().typing());
             meter.document(row != null);
-            if (row != null && (admission == null || admission.admits(id))) {
+            if (row != null && (idFilter == null || idFilter.accepts(id))) {
                 scope.rows[scan.index()] = row;
                 return true;
             }

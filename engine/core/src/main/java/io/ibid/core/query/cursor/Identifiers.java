@@ -92,7 +92,7 @@ public final class Identifiers {
     }
 
     /** Like {@link #of}, but without warnings and errors, for a scan that has already run and reported them. */
-    public static List<DocumentId> quietly(Plan.Ids ids, Scope scope) {
+    public static List<DocumentId> withoutWarnings(Plan.Ids ids, Scope scope) {
         return of(
                 switch (ids) {
                     case Plan.Ids.Hinted(List<Compiled> values) -> new Plan.Ids.Several(values);

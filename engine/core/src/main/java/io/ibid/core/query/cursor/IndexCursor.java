@@ -17,7 +17,7 @@ final class IndexCursor implements Cursor {
     private List<Span> spans;
     private final Source source;
     private final Scope scope;
-    private final @Nullable Admission admission;
+    private final @Nullable IdFilter idFilter;
     private final Profiler.Meter meter;
     /**
      * Whether each entry stands for a different visible document, so that the id can be filtered before the document is
@@ -28,28 +28,28 @@ final class IndexCursor implements Cursor {
     /**
      * Whether the spans depend on the row of an earlier term, so that the cursor stays open for the next row's spans.
      */
-    private final boolean sought;
+    private final boolean correlated;
 
     private int nextSpan;
     private @Nullable IndexRows rows;
     /** Whether {@code rows} is within a span that has not been read to its end. */
     private boolean reading;
 
-    /** @param admission null to return every document */
+    /** @param idFilter null to return every document */
     IndexCursor(
             Plan.IndexScan scan,
             List<Span> spans,
             Source source,
             Scope scope,
-            @Nullable Admission admission,
+            @Nullable IdFilter idFilter,
             Profiler.Meter meter) {
         this.scan = scan;
         this.spans = spans;
         this.source = source;
         this.scope = scope;
-        this.admission = admission;
+        this.idFilter = idFilter;
         this.meter = meter;
-        sought = scan.spans() instanceof Plan.Spans.Sought;
+        correlated = scan.spans() instanceof Plan.Spans.Correlated;
         flexible = scan.term().typing().equals(Typing.FLEXIBLE);
     }
 
@@ -71,17 +71,17 @@ final class IndexCursor implements Cursor {
     private @Nullable Row row(IndexRows entries) {
         Plan.Covering covering = scan.covering();
         if (covering != null) {
-            return admission == null || admission.admits(entries.id())
+            return idFilter == null || idFilter.accepts(entries.id())
                     ? CoveredRow.of(entries, covering, scan.shape())
                     : null;
         }
-        if (admission != null && flexible && !admission.admits(entries.id())) {
+        if (idFilter != null && flexible && !idFilter.accepts(entries.id())) {
             return null;
         }
         meter.start();
         Row row = entries.row();
         meter.document(row != null);
-        return admission == null || flexible || row == null || admission.admits(entries.id()) ? row : null;
+        return idFilter == null || flexible || row == null || idFilter.accepts(entries.id()) ? row : null;
     }
 
     /** Returns the id of the next entry without reading its document, or null after the last entry. */
@@ -109,7 +109,7 @@ final class IndexCursor implements Cursor {
             if (found) {
                 return open;
             }
-            if (sought) {
+            if (correlated) {
                 reading = false;
             } else {
                 close();
@@ -141,10 +141,10 @@ final class IndexCursor implements Cursor {
 
     @Override
     public boolean reopen() {
-        if (admission != null || !(scan.spans() instanceof Plan.Spans.Sought now)) {
+        if (idFilter != null || !(scan.spans() instanceof Plan.Spans.Correlated now)) {
             return false;
         }
-        spans = Cursors.sought(scan, now, scope);
+        spans = Cursors.correlated(scan, now, scope);
         nextSpan = 0;
         reading = false;
         return true;

@@ -15,7 +15,7 @@ final class IntersectCursor implements Cursor {
     private final Plan.IntersectScan plan;
     private final Cursors cursors;
     private final Scope scope;
-    private @Nullable Seen common;
+    private @Nullable SeenIds common;
     private @Nullable IndexCursor last;
 
     IntersectCursor(Plan.IntersectScan plan, Cursors cursors, Scope scope) {
@@ -27,28 +27,28 @@ final class IntersectCursor implements Cursor {
     @Override
     public boolean next() {
         if (last == null) {
-            Seen ids = common();
+            SeenIds ids = common();
             common = ids;
             last = cursors.indexScan(plan.scans().getLast(), ids::contains, plan);
         }
         return last.next();
     }
 
-    private Seen common() {
+    private SeenIds common() {
         List<Plan.IndexScan> scans = plan.scans();
-        Seen found = null;
+        SeenIds found = null;
         for (Plan.IndexScan scan : scans.subList(0, scans.size() - 1)) {
-            Seen before = found;
-            Seen ids = new Seen(scope);
+            SeenIds before = found;
+            SeenIds ids = new SeenIds(scope);
             try (IndexCursor cursor = cursors.indexScan(scan, null, plan)) {
                 for (DocumentId id = cursor.nextId(); id != null; id = cursor.nextId()) {
                     if (before == null || before.contains(id)) {
-                        ids.admits(id);
+                        ids.accepts(id);
                     }
                 }
             }
             if (before != null) {
-                before.forget();
+                before.clear();
             }
             found = ids;
         }
@@ -64,7 +64,7 @@ final class IntersectCursor implements Cursor {
             last.close();
         }
         if (common != null) {
-            common.forget();
+            common.clear();
         }
     }
 }

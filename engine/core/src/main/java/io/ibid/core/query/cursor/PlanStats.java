@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  * read.
  */
 public final class PlanStats {
-    private final Tally met = new Tally();
-    private final Tally changed = new Tally();
+    private final OperatorCounters met = new OperatorCounters();
+    private final OperatorCounters changed = new OperatorCounters();
     private volatile @Nullable Entry newest;
 
     /** @param fetches whether the entry counts the part of a scan that fetches the documents */
     private record Entry(
             Plan plan,
             boolean fetches,
-            Tally tally,
+            OperatorCounters counters,
             @Nullable Entry older) {}
 
     /**
@@ -25,14 +25,14 @@ public final class PlanStats {
      * @param in the rows that the previous operator passed on
      */
     public OperatorStats of(Plan plan, long in) {
-        Tally tally = known(plan, false);
-        return tally.stats(in, plan instanceof Plan.Project ? in : tally.rows());
+        OperatorCounters counters = known(plan, false);
+        return counters.stats(in, plan instanceof Plan.Project ? in : counters.rows());
     }
 
     /** Returns the statistics of fetching the documents that a scan has found. */
     public OperatorStats ofFetching(Plan scan, long in) {
-        Tally tally = known(scan, true);
-        return tally.stats(in, tally.rows());
+        OperatorCounters counters = known(scan, true);
+        return counters.stats(in, counters.rows());
     }
 
     /** Returns the statistics of a mutation: the documents that it matched, and those that it changed. */
@@ -44,13 +44,13 @@ public final class PlanStats {
         met.row();
     }
 
-    Tally changed() {
+    OperatorCounters changed() {
         return changed;
     }
 
-    private Tally known(Plan plan, boolean fetches) {
+    private OperatorCounters known(Plan plan, boolean fetches) {
         Entry entry = find(plan, fetches);
-        return entry == null ? new Tally() : entry.tally();
+        return entry == null ? new OperatorCounters() : entry.counters();
     }
 
     /** Finds an operator by identity, because equal operators may occur at two places in a plan. */
@@ -65,12 +65,12 @@ public final class PlanStats {
     }
 
     /** Returns the counters of an operator, which stay the same if the operator is opened again. */
-    Tally tally(Plan plan, boolean fetches) {
+    OperatorCounters counters(Plan plan, boolean fetches) {
         Entry entry = find(plan, fetches);
         if (entry == null) {
-            entry = new Entry(plan, fetches, new Tally(), newest);
+            entry = new Entry(plan, fetches, new OperatorCounters(), newest);
             newest = entry;
         }
-        return entry.tally();
+        return entry.counters();
     }
 }

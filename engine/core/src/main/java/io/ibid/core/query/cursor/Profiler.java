@@ -57,26 +57,26 @@ public final class Profiler {
 
     Cursor measure(Cursor cursor, Plan plan, Part part) {
         if (clock != null) {
-            return new TimedCursor(cursor, stats.tally(plan, false), part, this);
+            return new TimedCursor(cursor, stats.counters(plan, false), part, this);
         }
         // A projection passes on every row that it receives, so it needs no counter.
         return part == Part.NOTHING || plan instanceof Plan.Project
                 ? cursor
-                : new CountedCursor(cursor, stats.tally(plan, false));
+                : new CountedCursor(cursor, stats.counters(plan, false));
     }
 
     /** Returns the meter of a cursor that reads entries and then fetches documents. */
     Meter meter(Plan scan, Plan owner) {
-        return new Meter(stats.tally(scan, false), stats.tally(owner, true), this);
+        return new Meter(stats.counters(scan, false), stats.counters(owner, true), this);
     }
 
-    private record CountedCursor(Cursor cursor, Tally tally) implements Cursor {
+    private record CountedCursor(Cursor cursor, OperatorCounters counters) implements Cursor {
         @Override
         public boolean next() {
             if (!cursor.next()) {
                 return false;
             }
-            tally.row();
+            counters.row();
             return true;
         }
 
@@ -91,7 +91,8 @@ public final class Profiler {
         }
     }
 
-    private record TimedCursor(Cursor cursor, Tally tally, Part part, Profiler profiler) implements Cursor {
+    private record TimedCursor(Cursor cursor, OperatorCounters counters, Part part, Profiler profiler)
+            implements Cursor {
         @Override
         public boolean next() {
             long belowBefore = profiler.belowNs;
@@ -100,17 +101,17 @@ public final class Profiler {
             try {
                 boolean found = cursor.next();
                 if (found && part != Part.NOTHING) {
-                    tally.row();
+                    counters.row();
                 }
                 return found;
             } finally {
-                long took = profiler.now() - start;
+                long elapsed = profiler.now() - start;
                 if (part == Part.COMPUTING) {
-                    tally.computed(took - profiler.belowNs);
+                    counters.computed(elapsed - profiler.belowNs);
                 } else if (part == Part.READING) {
-                    tally.stored(took - profiler.belowNs);
+                    counters.stored(elapsed - profiler.belowNs);
                 }
-                profiler.belowNs = belowBefore + took;
+                profiler.belowNs = belowBefore + elapsed;
             }
         }
 
@@ -127,12 +128,12 @@ public final class Profiler {
 
     /** Measures the reading of index entries or ids, and the fetching of their documents. */
     static final class Meter {
-        private final Tally scan;
-        private final Tally fetch;
+        private final OperatorCounters scan;
+        private final OperatorCounters fetch;
         private final Profiler profiler;
         private long startNs;
 
-        private Meter(Tally scan, Tally fetch, Profiler profiler) {
+        private Meter(OperatorCounters scan, OperatorCounters fetch, Profiler profiler) {
             this.scan = scan;
             this.fetch = fetch;
             this.profiler = profiler;
@@ -152,12 +153,12 @@ public final class Profiler {
             add(fetch, found);
         }
 
-        private void add(Tally tally, boolean found) {
+        private void add(OperatorCounters counters, boolean found) {
             if (profiler.takesTime()) {
-                tally.stored(profiler.now() - startNs);
+                counters.stored(profiler.now() - startNs);
             }
             if (found) {
-                tally.row();
+                counters.row();
             }
         }
     }

@@ -21,14 +21,19 @@ final class ScanCursor implements Cursor {
     private final Scope scope;
     private final int index;
     private final @Nullable Predicate<Row> test;
-    private final @Nullable Tally tested;
+    private final @Nullable OperatorCounters tested;
     private @Nullable Rows rows;
 
     /**
      * @param condition null to return all documents
      * @param tested counts the documents that are tested against the condition; may be null
      */
-    ScanCursor(Plan.Scan scan, @Nullable Compiled condition, @Nullable Tally tested, Source source, Scope scope) {
+    ScanCursor(
+            Plan.Scan scan,
+            @Nullable Compiled condition,
+            @Nullable OperatorCounters tested,
+            Source source,
+            Scope scope) {
         this.scan = scan;
         this.source = source;
         this.scope = scope;

@@ -10,7 +10,7 @@ public final class Sizes {
      * The size at which counting stops; it exceeds any statement's limit. A value can hold another many times, and that
      * one a third, so counting to the end could take exponential time.
      */
-    private static final long ENOUGH = 4L << 30;
+    private static final long COUNTED_BYTES_MAX = 4L << 30;
 
     private static final int SHORT_CHARS = 64;
 
@@ -48,14 +48,14 @@ public final class Sizes {
             case Value.Binary binary -> OBJECT + ofArray(binary.bytes().length);
             case Value.Array array -> {
                 long size = 2 * OBJECT;
-                for (int i = 0; i < array.elements().size() && size < ENOUGH; i++) {
+                for (int i = 0; i < array.elements().size() && size < COUNTED_BYTES_MAX; i++) {
                     size += 8 + of(array.elements().get(i));
                 }
                 yield size;
             }
             case Value.Struct struct -> {
                 long size = 3 * OBJECT;
-                for (int i = 0; i < struct.size() && size < ENOUGH; i++) {
+                for (int i = 0; i < struct.size() && size < COUNTED_BYTES_MAX; i++) {
                     size += 16 + of(struct.value(i));
                 }
                 yield size;

@@ -4,7 +4,7 @@ import com.google.re2j.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.AccessChooser;
-import io.ibid.core.query.access.Demand;
+import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.data.ComputedRow;
 import io.ibid.core.query.data.IndexShape;
@@ -49,11 +49,11 @@ public final class Adviser {
         Set<IndexShape> used = new LinkedHashSet<>();
         boolean advisable = false;
         boolean proposed = false;
-        for (Part part : parts(advise.helped())) {
+        for (Part part : parts(advise.advised())) {
             advisable = true;
             AccessChooser.Choice now = choice(part, source);
             collect(now.rows(), used);
-            List<IndexProposals.Proposal> proposals = new IndexProposals(part.access, part.demand).list();
+            List<IndexProposals.Proposal> proposals = new IndexProposals(part.access, part.requirements).list();
             proposed |= !proposals.isEmpty();
             suggested.addAll(worthwhile(part, now, proposals));
         }
@@ -63,7 +63,7 @@ public final class Adviser {
             suggested.forEach(proposal -> create(schema, proposal.index(), created, failed));
         }
         Value.Struct.Builder advice = Value.Struct.builder();
-        advice.put("statement", Value.of(advise.helpedText()));
+        advice.put("statement", Value.of(advise.innerText()));
         advice.put(
                 "suggestedIndexes",
                 new Value.Array(suggested.stream().map(Adviser::shown).toList()));
@@ -87,14 +87,14 @@ public final class Adviser {
     }
 
     /** One FROM term of the inner statement. */
-    private record Part(Access access, Demand demand) {}
+    private record Part(Access access, RowRequirements requirements) {}
 
-    private static List<Part> parts(Program helped) {
+    private static List<Part> parts(Program advised) {
         List<Part> parts = new ArrayList<>();
-        for (Selection selection : helped.selections()) {
+        for (Selection selection : advised.selections()) {
             if (selection.settled() == null) {
-                parts.add(new Part(selection.access(), selection.demand()));
-                selection.joins().forEach(join -> parts.add(new Part(join.access(), join.demand())));
+                parts.add(new Part(selection.access(), selection.requirements()));
+                selection.joins().forEach(join -> parts.add(new Part(join.access(), join.requirements())));
             }
         }
         parts.removeIf(part -> part.access.isSettled());
@@ -111,7 +111,7 @@ public final class Adviser {
     }
 
     private AccessChooser.Choice choice(Part part, Source with) {
-        return AccessChooser.price(part.access, part.demand, with, scope);
+        return AccessChooser.price(part.access, part.requirements, with, scope);
     }
 
     /** Plans with all proposals, and returns those that the plan uses, or none if the plan is not cheap enough. */

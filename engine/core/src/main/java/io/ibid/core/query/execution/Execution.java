@@ -84,11 +84,11 @@ public final class Execution {
         Plan chosen = selection.plan(source, scope);
         planNs = scope.limits.nanoTime() - start;
         plan = chosen;
-        tellPlan(program, chosen);
+        reportPlan(program, chosen);
         return new Cursors(source, scope, text, profiler).open(chosen);
     }
 
-    private void tellPlan(Program program, @Nullable Plan chosen) {
+    private void reportPlan(Program program, @Nullable Plan chosen) {
         PlanStats stats = profiler.stats();
         scope.limits.planned(
                 () -> Operator.sequence(new ProgramText(null, null, chosen, stats).operators(program)),
@@ -112,7 +112,7 @@ public final class Execution {
         requireUnreservedName(insert.target(), target);
         Inserting inserting = new Inserting(insert, target);
         if (insert.select() == null) {
-            tellPlan(insert, null);
+            reportPlan(insert, null);
         } else {
             addSelected(insert, insert.select().selection(), target, inserting);
         }
@@ -321,7 +321,7 @@ public final class Execution {
         if (named != null
                 && remove.rows().access().conditions().isEmpty()
                 && remove.rows().bounds().areOpen()) {
-            for (DocumentId id : Identifiers.quietly(named, scope)) {
+            for (DocumentId id : Identifiers.withoutWarnings(named, scope)) {
                 if (target.giveUpRefused(collection, id)) {
                     removed.add(id, () -> null);
                 }
@@ -403,9 +403,9 @@ public final class Execution {
                 scope.aggregates = totals.results();
                 rows.add(returning.project(scope));
             }
-            ResultRow told = profileRow(program, target.source(), rows.size());
-            if (told != null) {
-                rows.add(told);
+            ResultRow profile = profileRow(program, target.source(), rows.size());
+            if (profile != null) {
+                rows.add(profile);
             }
             return new FinishedResult(kind, rows, ids, scope.warnings());
         }
@@ -437,11 +437,11 @@ public final class Execution {
      * Returns the error as the caller receives it: every evaluation error gets the standard prefix, wherever it was
      * thrown.
      */
-    public RuntimeException told(RuntimeException failure) {
+    public RuntimeException withPrefix(RuntimeException failure) {
         return failure instanceof IbidException error
                         && error.code() == ErrorCode.QUERY_EVALUATION
                         && !(failure instanceof QueryException)
-                ? QueryException.unplaced(ErrorCode.QUERY_EVALUATION, bareText(error), error)
+                ? QueryException.withoutPosition(ErrorCode.QUERY_EVALUATION, bareText(error), error)
                 : failure;
     }
 }

@@ -1,8 +1,8 @@
 package io.ibid.core.query.execution;
 
 import io.ibid.core.query.access.Access;
-import io.ibid.core.query.access.Demand;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.FieldTest;
@@ -24,11 +24,11 @@ final class IndexProposals {
     private static final int COVERING_KEYS_MAX = 6;
 
     private final Access access;
-    private final Demand demand;
+    private final RowRequirements requirements;
 
-    IndexProposals(Access access, Demand demand) {
+    IndexProposals(Access access, RowRequirements requirements) {
         this.access = access;
-        this.demand = demand;
+        this.requirements = requirements;
     }
 
     /** A proposed index, with the reason for it. */
@@ -75,7 +75,7 @@ final class IndexProposals {
             reasons.add("equality predicates on " + names(keys));
         }
         boolean join = restrictions.stream().anyMatch(IndexProposals::comparesWithOtherTerm);
-        List<Demand.OrderKey> order = demand.order();
+        List<RowRequirements.OrderKey> order = requirements.order();
         int before = keys.size();
         if (whole && order != null) {
             order.forEach(key -> add(keys, key.path(), key.descending()));
@@ -130,7 +130,7 @@ final class IndexProposals {
      * Adds the other fields that the statement reads as keys, if the index can then cover it. Returns whether it does.
      */
     private boolean cover(List<IndexShape.Key> keys) {
-        FieldUse use = demand.use();
+        FieldUse use = requirements.use();
         for (Access.Condition condition : access.conditions()) {
             use = use.and(condition.use());
         }

@@ -64,7 +64,7 @@ final class SelectResult implements Result {
             return last;
         } catch (RuntimeException failure) {
             close();
-            throw execution.told(failure);
+            throw execution.withPrefix(failure);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ibid.core.query.explain;
 
-import io.ibid.core.query.access.ScanWay;
+import io.ibid.core.query.access.DocumentScanPath;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.plan.Directives;
@@ -23,8 +23,8 @@ final class IndexScanText {
         List<Value> spans = new ArrayList<>();
         switch (scan.spans()) {
             case Plan.Spans.Known(List<Span> known) -> known.forEach(span -> add(spans, scan.shape(), span));
-            case Plan.Spans.Sought(List<Restriction> conditions, Directives directives) ->
-                addSought(spans, scan.shape(), conditions, text);
+            case Plan.Spans.Correlated(List<Restriction> conditions, Directives directives) ->
+                addCorrelated(spans, scan.shape(), conditions, text);
         }
         Value.Struct.Builder desc = Value.Struct.builder();
         desc.put("index", Value.of(scan.shape().name()));
@@ -51,7 +51,7 @@ final class IndexScanText {
         Value.Struct.Builder descriptor = Value.Struct.builder();
         descriptor.put("diff_scan_condition", Value.of("never"));
         if (!scan.isWhole()) {
-            IndexShape ids = ScanWay.ids(scan.term());
+            IndexShape ids = DocumentScanPath.ids(scan.term());
             List<Value> spans = new ArrayList<>();
             scan.ids().forEach(span -> add(spans, ids, span));
             descriptor.put("spans", new Value.Array(spans));
@@ -78,7 +78,8 @@ final class IndexScanText {
     }
 
     /** Adds the spans that depend on other terms, whose bounds are shown as expressions. */
-    private static void addSought(List<Value> spans, IndexShape index, List<Restriction> conditions, PlanText text) {
+    private static void addCorrelated(
+            List<Value> spans, IndexShape index, List<Restriction> conditions, PlanText text) {
         for (int i = 0; i < index.keys().size(); i++) {
             Path path = index.keys().get(i).path();
             for (Restriction condition : conditions) {

@@ -58,7 +58,7 @@ public final class ProgramText {
             case Program.CreateIndex create -> List.of(MutationText.createIndex(create));
             case Program.DropIndex drop -> List.of(MutationText.dropIndex(drop));
             case Program.Advise advise -> {
-                List<Operator> operators = new ArrayList<>(operators(advise.helped()));
+                List<Operator> operators = new ArrayList<>(operators(advise.advised()));
                 operators.add(MutationText.advise(advise.provision()));
                 yield operators;
             }

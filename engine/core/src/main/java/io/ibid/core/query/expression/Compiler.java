@@ -137,7 +137,7 @@ public final class Compiler {
     }
 
     /** Compiles an expression that has been compiled before, without repeating its warnings. */
-    public Evaluator compileQuietly(Expression expression) {
+    public Evaluator compileWithoutWarnings(Expression expression) {
         quiet = true;
         Evaluator evaluator = compile(expression);
         quiet = false;

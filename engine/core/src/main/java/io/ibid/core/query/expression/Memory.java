@@ -31,7 +31,7 @@ public final class Memory {
         if (usedBytes > reservedBytes) {
             long step = Math.max(STEP_BYTES, usedBytes - reservedBytes);
             if (!limits.reserve(step)) {
-                throw QueryException.unplaced(
+                throw QueryException.withoutPosition(
                         ErrorCode.QUERY_EVALUATION,
                         operator + " needs more memory than a statement may use; " + remedy
                                 + ", or raise dql_statement_memory_mb");

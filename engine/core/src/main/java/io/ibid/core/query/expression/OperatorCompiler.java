@@ -76,11 +76,11 @@ public final class OperatorCompiler {
         }
     }
 
-    private interface Arithmetician {
+    private interface BinaryOperation {
         Value apply(Value a, Value b);
     }
 
-    private static Evaluator arithmetic(Evaluator a, Evaluator b, Arithmetician operation) {
+    private static Evaluator arithmetic(Evaluator a, Evaluator b, BinaryOperation operation) {
         return scope -> {
             Value x = a.evaluate(scope);
             Value y = b.evaluate(scope);

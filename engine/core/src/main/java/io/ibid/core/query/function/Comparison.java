@@ -30,15 +30,15 @@ public final class Comparison {
         if (a instanceof Value.Int x && b instanceof Value.Int y) {
             return Value.of(x.value() == y.value());
         }
-        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) == 0) : unanswered(a, b);
+        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) == 0) : incomparable(a, b);
     }
 
     public static Value less(Value a, Value b) {
-        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) < 0) : unanswered(a, b);
+        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) < 0) : incomparable(a, b);
     }
 
     public static Value lessOrEqual(Value a, Value b) {
-        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) <= 0) : unanswered(a, b);
+        return comparable(a, b) ? Value.of(ValueOrder.compare(a, b) <= 0) : incomparable(a, b);
     }
 
     /** Returns whether two values are equal in the total order, as IN, GROUP BY and DISTINCT compare them. */
@@ -88,7 +88,7 @@ public final class Comparison {
         };
     }
 
-    private static Value unanswered(Value a, Value b) {
+    private static Value incomparable(Value a, Value b) {
         if (Truth.isMissing(a) || Truth.isMissing(b)) {
             return Value.MISSING;
         }

@@ -14,28 +14,28 @@ public final class Functions {
     /** The operator {@code ||}. */
     public static final Function CONCATENATION = TextFunctions.CONCATENATION;
 
-    private static final SortedMap<String, String> ELSEWHERE = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private static final SortedMap<String, String> HINTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     static {
-        ELSEWHERE.put("cardinality", "array_length");
-        ELSEWHERE.put("current_timestamp", "clock");
-        ELSEWHERE.put("indexof", "pos");
-        ELSEWHERE.put("instr", "pos");
-        ELSEWHERE.put("json_parse", "deserialize_json");
-        ELSEWHERE.put("lcase", "lower");
-        ELSEWHERE.put("len", "char_length");
-        ELSEWHERE.put("length", "char_length");
-        ELSEWHERE.put("now", "clock");
-        ELSEWHERE.put("now_millis", "clock");
-        ELSEWHERE.put("regexp_contains", "regexp_like");
-        ELSEWHERE.put("regexp_matches", "regexp_like");
-        ELSEWHERE.put("size", "array_length");
-        ELSEWHERE.put("string_length", "char_length");
-        ELSEWHERE.put("strpos", "pos");
-        ELSEWHERE.put("to_json", "serialize_json");
-        ELSEWHERE.put("to_string", "cast");
-        ELSEWHERE.put("typeof", "type");
-        ELSEWHERE.put("ucase", "upper");
+        HINTS.put("cardinality", "array_length");
+        HINTS.put("current_timestamp", "clock");
+        HINTS.put("indexof", "pos");
+        HINTS.put("instr", "pos");
+        HINTS.put("json_parse", "deserialize_json");
+        HINTS.put("lcase", "lower");
+        HINTS.put("len", "char_length");
+        HINTS.put("length", "char_length");
+        HINTS.put("now", "clock");
+        HINTS.put("now_millis", "clock");
+        HINTS.put("regexp_contains", "regexp_like");
+        HINTS.put("regexp_matches", "regexp_like");
+        HINTS.put("size", "array_length");
+        HINTS.put("string_length", "char_length");
+        HINTS.put("strpos", "pos");
+        HINTS.put("to_json", "serialize_json");
+        HINTS.put("to_string", "cast");
+        HINTS.put("typeof", "type");
+        HINTS.put("ucase", "upper");
     }
 
     private static final SortedMap<String, Function> BY_NAME = all();
@@ -76,9 +76,9 @@ public final class Functions {
      * empty string if there is none.
      */
     public static String nearest(String name) {
-        String elsewhere = ELSEWHERE.get(name);
-        if (elsewhere != null) {
-            return elsewhere;
+        String hint = HINTS.get(name);
+        if (hint != null) {
+            return hint;
         }
         return NearestName.resembling(name, BY_NAME.keySet());
     }

@@ -91,7 +91,7 @@ public sealed interface Plan {
         record Known(List<Span> spans) implements Spans {}
 
         /** The spans are computed again for each row of the earlier FROM terms. */
-        record Sought(List<Restriction> conditions, Directives directives) implements Spans {}
+        record Correlated(List<Restriction> conditions, Directives directives) implements Spans {}
     }
 
     /**

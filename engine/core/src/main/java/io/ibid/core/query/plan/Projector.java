@@ -29,11 +29,11 @@ public sealed interface Projector {
      * {@code *} in a join: all documents, each under its alias. The aliases are sorted, and {@code terms} has the
      * number of each one's term.
      */
-    record Together(String[] aliases, int[] terms) implements Projector {
+    record AllDocuments(String[] aliases, int[] terms) implements Projector {
 
-        public static Together of(List<String> aliases) {
+        public static AllDocuments of(List<String> aliases) {
             List<String> sorted = aliases.stream().sorted(ValueOrder.KEYS).toList();
-            return new Together(
+            return new AllDocuments(
                     sorted.toArray(new String[0]),
                     sorted.stream().mapToInt(aliases::indexOf).toArray());
         }

@@ -4,9 +4,9 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.query.access.Access;
-import io.ibid.core.query.access.Demand;
 import io.ibid.core.query.access.FieldUse;
-import io.ibid.core.query.access.Joined;
+import io.ibid.core.query.access.JoinStep;
+import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.plan.Directives;
@@ -131,14 +131,15 @@ final class FromClause {
          * Returns the joins of the other terms, given the fields that the statement reads of each term beyond its
          * conditions.
          */
-        List<Joined> joins(List<FieldUse> uses) {
-            List<Joined> joins = new ArrayList<>();
+        List<JoinStep> joins(List<FieldUse> uses) {
+            List<JoinStep> joins = new ArrayList<>();
             for (int term = 1; term < terms.size(); term++) {
-                Demand demand = new Demand(List.of(), use(term, uses.get(term)), null, new TreeSet<>());
-                joins.add(new Joined(
+                RowRequirements requirements =
+                        new RowRequirements(List.of(), use(term, uses.get(term)), null, new TreeSet<>());
+                joins.add(new JoinStep(
                         steps.get(term - 1).outer,
                         access(term),
-                        demand,
+                        requirements,
                         conjunction(gates.get(term)),
                         joining.get(term - 1),
                         conjunction(after.get(term)),
@@ -149,7 +150,7 @@ final class FromClause {
         }
 
         /** See {@link TermCondition#of}. */
-        List<TermCondition> alone() {
+        List<TermCondition> byTerm() {
             List<TermCondition> conditions = new ArrayList<>();
             for (int i = 0; i < terms.size(); i++) {
                 int term = i;

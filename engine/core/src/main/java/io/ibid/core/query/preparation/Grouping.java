@@ -58,7 +58,7 @@ public final class Grouping {
      * Rewrites a bound expression in terms of keys and aggregates. The complaint is the error for one that depends on
      * anything else.
      */
-    Expression rewrite(Expression bound, String complaint) {
+    Expression rewrite(Expression bound, String errorText) {
         if (!keys.isEmpty()) {
             Integer key = keysByPrint.get(Printer.print(bound, aliases));
             if (key != null) {
@@ -74,7 +74,7 @@ public final class Grouping {
                 partOfKey(
                         field,
                         field.path(),
-                        complaint,
+                        errorText,
                         leading -> leading.depth() == 0
                                 ? new Expression.WholeDocument(field.at(), field.term())
                                 : new Expression.Field(field.at(), field.term(), leading));
@@ -82,10 +82,10 @@ public final class Grouping {
                 partOfKey(
                         field,
                         field.path(),
-                        complaint,
+                        errorText,
                         leading -> new Expression.Unqualified(field.at(), field.terms(), leading));
-            case Expression.WholeDocument document -> throw complain(complaint, document);
-            default -> Trees.mapChildren(bound, child -> rewrite(child, complaint));
+            case Expression.WholeDocument document -> throw error(errorText, document);
+            default -> Trees.mapChildren(bound, child -> rewrite(child, errorText));
         };
     }
 
@@ -93,7 +93,7 @@ public final class Grouping {
      * Rewrites a field inside a key, as the longest prefix of its path that is a key, followed by the remaining
      * members.
      */
-    private Expression partOfKey(Expression field, Path path, String complaint, Function<Path, Expression> beginning) {
+    private Expression partOfKey(Expression field, Path path, String errorText, Function<Path, Expression> beginning) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             Integer key = keysByPrint.get(
                     Printer.print(beginning.apply(new Path(path.keys().subList(0, depth))), aliases));
@@ -105,7 +105,7 @@ public final class Grouping {
                 return part;
             }
         }
-        throw complain(complaint, field);
+        throw error(errorText, field);
     }
 
     private int add(Expression.Aggregate aggregate) {
@@ -116,12 +116,12 @@ public final class Grouping {
         return aggregations.size() - 1;
     }
 
-    private QueryException complain(String complaint, Expression at) {
-        return QueryException.at(ErrorCode.QUERY_EVALUATION, complaint, text, at.at());
+    private QueryException error(String errorText, Expression at) {
+        return QueryException.at(ErrorCode.QUERY_EVALUATION, errorText, text, at.at());
     }
 
     /** Returns whether all aggregates are {@code COUNT(*)} without keys, so that the number of documents suffices. */
-    boolean asksOnlyForTheCount() {
+    boolean isCountOnly() {
         return keys.isEmpty()
                 && aggregations.stream()
                         .allMatch(aggregation -> aggregation.operand() == null && !aggregation.distinct());

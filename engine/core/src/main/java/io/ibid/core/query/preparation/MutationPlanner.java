@@ -4,8 +4,8 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.query.access.Access;
-import io.ibid.core.query.access.Demand;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
@@ -231,7 +231,8 @@ final class MutationPlanner {
             keys.add(new Plan.SortKey(preparation.compiled(key), order.descending()));
         }
         Plan.Bounds bounds = preparation.bounds(range, binder);
-        Demand demand = new Demand(Demand.order(keys, 0), use.and(FieldUse.of(0, read)), bounds, changed);
-        return new Selection(access, demand, List.of(), null, null, null, false, keys, bounds, null);
+        RowRequirements requirements =
+                new RowRequirements(RowRequirements.order(keys, 0), use.and(FieldUse.of(0, read)), bounds, changed);
+        return new Selection(access, requirements, List.of(), null, null, null, false, keys, bounds, null);
     }
 }

@@ -51,7 +51,7 @@ public final class Preparation {
     }
 
     public Program program(Command command) {
-        Program program = carried(command);
+        Program program = inner(command);
         compiler.finish();
         return program;
     }
@@ -75,7 +75,7 @@ public final class Preparation {
         return forServers;
     }
 
-    private Program carried(Command command) {
+    private Program inner(Command command) {
         return switch (command) {
             case Command.Select select -> SelectPlanner.plan(this, select);
             case Command.Insert insert -> new MutationPlanner(this).insert(insert);
@@ -95,15 +95,15 @@ public final class Preparation {
             case Command.CreateIndex create -> createIndex(create);
             case Command.DropIndex(int at, boolean ifExists, String name, Command.CollectionReference collection) ->
                 new Program.DropIndex(at, indexed(collection), name, ifExists);
-            case Command.Explain(int at, Command carried) -> new Program.Explain(carried(carried));
-            case Command.Profile(int at, Command carried) -> {
+            case Command.Explain(int at, Command inner) -> new Program.Explain(inner(inner));
+            case Command.Profile(int at, Command inner) -> {
                 profiled = true;
-                yield carried(carried);
+                yield inner(inner);
             }
-            case Command.Advise(int at, boolean provision, Command carried) -> {
+            case Command.Advise(int at, boolean provision, Command inner) -> {
                 advised = true;
                 yield new Program.Advise(
-                        carried(carried), text.substring(carried.at()).strip(), provision);
+                        inner(inner), text.substring(inner.at()).strip(), provision);
             }
             case Command.RemoteQuery remote ->
                 throw error(

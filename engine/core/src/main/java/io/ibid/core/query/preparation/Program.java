@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 /** A statement as it is run: bound, compiled, planned. Immutable. */
 public sealed interface Program {
     /** Returns the inner program of EXPLAIN or ADVISE, and otherwise this one. */
-    default Program carried() {
+    default Program inner() {
         return switch (this) {
-            case Explain explain -> explain.shown.carried();
-            case Advise advise -> advise.helped;
+            case Explain explain -> explain.shown.inner();
+            case Advise advise -> advise.advised;
             default -> this;
         };
     }
 
     /** Returns the selections whose rows are read. */
     default List<Selection> selections() {
-        return switch (carried()) {
+        return switch (inner()) {
             case Select select -> List.of(select.selection());
             case Insert insert ->
                 insert.select() == null ? List.of() : List.of(insert.select().selection());
@@ -102,7 +102,7 @@ public sealed interface Program {
     record Explain(Program shown) implements Program {}
 
     /** ADVISE, with the inner program and its text. {@code provision} means AND PROVISION. */
-    record Advise(Program helped, String helpedText, boolean provision) implements Program {}
+    record Advise(Program advised, String innerText, boolean provision) implements Program {}
 
     /** CREATE INDEX. {@code lenient} means IF NOT EXISTS. */
     record CreateIndex(int at, String collection, String name, List<IndexShape.Key> keys, boolean lenient)

@@ -5,8 +5,8 @@ import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
-import io.ibid.core.query.access.Demand;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Compiler;
@@ -103,7 +103,7 @@ public final class SelectPlanner {
         List<FieldUse> uses = uses(items, having, orderKeys);
         Selection selection = new Selection(
                 conditions.firstAccess(),
-                demand(conditions.use(0, uses.getFirst()), sortKeys, bounds),
+                requirements(conditions.use(0, uses.getFirst()), sortKeys, bounds),
                 conditions.joins(uses),
                 grouping == null ? null : new Selection.Groups(grouping.keys(), grouping.aggregations()),
                 havingCondition,
@@ -118,7 +118,7 @@ public final class SelectPlanner {
                 && terms.size() == 1
                 && !term.system()
                 && term.hints().isEmpty()
-                && grouping.asksOnlyForTheCount()) {
+                && grouping.isCountOnly()) {
             selection = selection.settledOn(
                     new Plan.CountScan(term, grouping.aggregations().size()));
         }
@@ -157,10 +157,10 @@ public final class SelectPlanner {
         };
     }
 
-    private Demand demand(FieldUse use, List<Plan.SortKey> sortKeys, Plan.Bounds bounds) {
+    private RowRequirements requirements(FieldUse use, List<Plan.SortKey> sortKeys, Plan.Bounds bounds) {
         boolean streams = grouping == null && !select.distinct();
-        return new Demand(
-                grouping == null ? Demand.order(sortKeys, 0) : List.of(),
+        return new RowRequirements(
+                grouping == null ? RowRequirements.order(sortKeys, 0) : List.of(),
                 use,
                 streams ? bounds : null,
                 new TreeSet<>());
@@ -281,8 +281,8 @@ public final class SelectPlanner {
         return keys;
     }
 
-    private Compiled compiled(Expression bound, String complaint) {
-        Expression expression = grouping == null ? bound : grouping.rewrite(bound, complaint);
+    private Compiled compiled(Expression bound, String errorText) {
+        Expression expression = grouping == null ? bound : grouping.rewrite(bound, errorText);
         return new Compiled(expression, compiler.compile(expression));
     }
 
@@ -295,7 +295,7 @@ public final class SelectPlanner {
                     items.getFirst().written().at());
         }
         if (items.size() == 1 && items.getFirst().written() instanceof Projection.Everything && terms.size() > 1) {
-            return Projector.Together.of(aliases);
+            return Projector.AllDocuments.of(aliases);
         }
         if (items.size() == 1 && wildcard) {
             return new Projector.Document(wildcardTerm(items.getFirst()));

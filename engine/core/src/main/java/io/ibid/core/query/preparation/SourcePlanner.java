@@ -41,8 +41,8 @@ final class SourcePlanner {
      */
     Access access(Term term, int index, List<Expression> conditions, IntPredicate isKnown, Directives directives) {
         List<Expression> parts = new ArrayList<>(conditions);
-        Restrictions restrictions =
-                new Restrictions(index, isKnown, operand -> new Compiled(operand, compiler.compileQuietly(operand)));
+        Restrictions restrictions = new Restrictions(
+                index, isKnown, operand -> new Compiled(operand, compiler.compileWithoutWarnings(operand)));
         Plan.Ids ids = hintedIds(term);
         if (ids == null && !term.system()) {
             ids = takeIds(parts, restrictions, index > 0);

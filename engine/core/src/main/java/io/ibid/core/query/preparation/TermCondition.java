@@ -22,6 +22,6 @@ public record TermCondition(int number, Term term, @Nullable Expression conditio
         FromClause from = new FromClause(preparation, select);
         Binder binder = preparation.binder(from.terms());
         Expression where = select.where() == null ? null : binder.bind(select.where(), "WHERE");
-        return from.new Conditions(binder, where).alone();
+        return from.new Conditions(binder, where).byTerm();
     }
 }

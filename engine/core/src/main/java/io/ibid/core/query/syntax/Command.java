@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Command {
     /** Returns the inner command of EXPLAIN, PROFILE or ADVISE, and otherwise this one. */
-    default Command carried() {
+    default Command inner() {
         return switch (this) {
-            case Explain explain -> explain.command.carried();
-            case Profile profile -> profile.command.carried();
-            case Advise advise -> advise.command.carried();
+            case Explain explain -> explain.command.inner();
+            case Profile profile -> profile.command.inner();
+            case Advise advise -> advise.command.inner();
             default -> this;
         };
     }

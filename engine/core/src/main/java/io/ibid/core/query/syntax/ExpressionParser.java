@@ -58,7 +58,7 @@ final class ExpressionParser {
                 in.skip();
                 Expression right = parse(operator.level() + 1);
                 left = new Expression.Operation(at, operator, left, right);
-                rise(Math.max(leftHeight, height));
+                setHeightAbove(Math.max(leftHeight, height));
             } else {
                 Expression extended = lowOperator(left, kind, level);
                 if (extended == null) {
@@ -125,7 +125,7 @@ final class ExpressionParser {
             parts.add(parse(level + 1));
             highest = Math.max(highest, height);
         }
-        rise(highest);
+        setHeightAbove(highest);
         return switch (word) {
             case AND -> new Expression.And(at, parts);
             case OR -> new Expression.Or(at, parts);
@@ -137,7 +137,7 @@ final class ExpressionParser {
         int at = in.at();
         in.skip();
         boolean negated = in.accept(TokenKind.NOT);
-        rise(height);
+        setHeightAbove(height);
         if (in.accept(TokenKind.MISSING)) {
             return new Expression.IsMissing(at, left, negated);
         }
@@ -154,18 +154,18 @@ final class ExpressionParser {
             highest = Math.max(highest, height);
             in.expect(TokenKind.AND);
             Expression high = parseAboveComparison();
-            rise(Math.max(highest, height));
+            setHeightAbove(Math.max(highest, height));
             return new Expression.Between(at, left, negated, low, high);
         }
         in.expect(TokenKind.IN);
         if (!in.is(TokenKind.OPEN)) {
             Expression array = parseAboveComparison();
-            rise(Math.max(highest, height));
+            setHeightAbove(Math.max(highest, height));
             return new Expression.InArray(at, left, negated, array);
         }
         in.skip();
         List<Expression> elements = list();
-        rise(Math.max(highest, height));
+        setHeightAbove(Math.max(highest, height));
         in.expect(TokenKind.CLOSE);
         return new Expression.InList(at, left, negated, elements);
     }
@@ -188,7 +188,7 @@ final class ExpressionParser {
             escape = parse(LEVEL_MATCH + 1);
             highest = Math.max(highest, height);
         }
-        rise(highest);
+        setHeightAbove(highest);
         return new Expression.Match(at, kind, left, negated, pattern, escape);
     }
 
@@ -197,7 +197,7 @@ final class ExpressionParser {
         int at = in.at();
         if (in.accept(TokenKind.NOT)) {
             Expression operand = parse(LEVEL_NOT + 1);
-            rise(height);
+            setHeightAbove(height);
             return new Expression.Not(at, operand);
         }
         if (in.accept(TokenKind.MINUS)) {
@@ -214,7 +214,7 @@ final class ExpressionParser {
         enter();
         Expression operand = operand();
         depth--;
-        rise(height);
+        setHeightAbove(height);
         return new Expression.Negation(at, operand);
     }
 
@@ -237,7 +237,7 @@ final class ExpressionParser {
             } else {
                 return result;
             }
-            rise(height);
+            setHeightAbove(height);
         }
     }
 
@@ -266,7 +266,7 @@ final class ExpressionParser {
     }
 
     /** Records the height of a node whose highest child has that height, and checks it against the limit. */
-    void rise(int childrenHeight) {
+    void setHeightAbove(int childrenHeight) {
         height = childrenHeight + 1;
         in.requireLevels(height);
     }

@@ -98,7 +98,7 @@ final class MutationParser {
             throw in.error("Missing SET and/or UNSET clause");
         }
         return new Command.Update(
-                at, directive, target, assignments, selects.where(), selects.looseRange(), selects.returning());
+                at, directive, target, assignments, selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
     private Command.FromTerm target() {
@@ -160,7 +160,7 @@ final class MutationParser {
         in.skip();
         in.expect(TokenKind.FROM);
         return new Command.Remove(
-                at, directive, evict, target(), selects.where(), selects.looseRange(), selects.returning());
+                at, directive, evict, target(), selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
     Command.Tombstone tombstone() {

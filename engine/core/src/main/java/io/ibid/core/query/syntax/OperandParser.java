@@ -81,7 +81,7 @@ final class OperandParser {
     }
 
     private Expression leaf(Expression leaf) {
-        expressions.rise(0);
+        expressions.setHeightAbove(0);
         return leaf;
     }
 
@@ -146,12 +146,12 @@ final class OperandParser {
             in.expect(TokenKind.IN);
             int partHeight = expressions.height();
             Expression whole = expressions.parse();
-            expressions.rise(Math.max(partHeight, expressions.height()));
+            expressions.setHeightAbove(Math.max(partHeight, expressions.height()));
             in.expect(TokenKind.CLOSE);
             return new Expression.Call(at, "pos", List.of(whole, part));
         }
         arguments = expressions.list();
-        expressions.rise(expressions.height());
+        expressions.setHeightAbove(expressions.height());
         in.expect(TokenKind.CLOSE);
         return new Expression.Call(at, name, arguments);
     }
@@ -165,7 +165,7 @@ final class OperandParser {
         }
         boolean distinct = in.accept(TokenKind.DISTINCT);
         Expression operand = expressions.parse();
-        expressions.rise(expressions.height());
+        expressions.setHeightAbove(expressions.height());
         in.expect(TokenKind.CLOSE);
         return new Expression.Aggregate(at, kind, distinct, operand);
     }
@@ -192,7 +192,7 @@ final class OperandParser {
         }
         in.expect(TokenKind.FROM, "to trim a single string, quote the function name in backticks: `trim`(text)");
         arguments.addFirst(expressions.parse());
-        expressions.rise(Math.max(highest, expressions.height()));
+        expressions.setHeightAbove(Math.max(highest, expressions.height()));
         in.expect(TokenKind.CLOSE);
         return new Expression.Call(at, name, List.copyOf(arguments));
     }
@@ -203,7 +203,7 @@ final class OperandParser {
             return leaf(new Expression.ArrayLiteral(at, List.of()));
         }
         List<Expression> elements = expressions.list();
-        expressions.rise(expressions.height());
+        expressions.setHeightAbove(expressions.height());
         in.expect(TokenKind.CLOSE_BRACKET);
         return new Expression.ArrayLiteral(at, elements);
     }
@@ -222,7 +222,7 @@ final class OperandParser {
             pairs.add(new Expression.Pair(key, expressions.parse()));
             highest = Math.max(highest, expressions.height());
         } while (in.accept(TokenKind.COMMA));
-        expressions.rise(highest);
+        expressions.setHeightAbove(highest);
         in.expect(TokenKind.CLOSE_BRACE);
         return new Expression.ObjectLiteral(at, pairs);
     }
@@ -251,7 +251,7 @@ final class OperandParser {
             otherwise = expressions.parse();
             highest = Math.max(highest, expressions.height());
         }
-        expressions.rise(highest);
+        expressions.setHeightAbove(highest);
         in.expect(TokenKind.END);
         return new Expression.Case(at, subject, branches, otherwise);
     }
@@ -260,7 +260,7 @@ final class OperandParser {
         in.skip();
         in.expect(TokenKind.OPEN);
         Expression operand = expressions.parse();
-        expressions.rise(expressions.height());
+        expressions.setHeightAbove(expressions.height());
         if (!in.accept(TokenKind.AS)) {
             // cast(x, 'type')
             if (!in.accept(TokenKind.COMMA)) {
@@ -302,7 +302,7 @@ final class OperandParser {
         int highest = expressions.height();
         in.expect(TokenKind.SATISFIES);
         Expression condition = expressions.parse();
-        expressions.rise(Math.max(highest, expressions.height()));
+        expressions.setHeightAbove(Math.max(highest, expressions.height()));
         in.expect(TokenKind.END);
         return new Expression.Quantified(at, quantifier, loop, condition);
     }
@@ -356,7 +356,7 @@ final class OperandParser {
             condition = expressions.parse();
             highest = Math.max(highest, expressions.height());
         }
-        expressions.rise(highest);
+        expressions.setHeightAbove(highest);
         in.expect(TokenKind.END);
         return condition;
     }

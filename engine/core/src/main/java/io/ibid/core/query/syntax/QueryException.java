@@ -48,8 +48,8 @@ public final class QueryException extends IbidException {
     public static <T> T placed(String source, int at, Supplier<T> action) {
         try {
             return action.get();
-        } catch (QueryException told) {
-            throw told;
+        } catch (QueryException positioned) {
+            throw positioned;
         } catch (IbidException refused) {
             String message = refused.getMessage();
             throw at(refused.code(), message == null ? refused.code().text() : message, source, at, refused);
@@ -57,11 +57,11 @@ public final class QueryException extends IbidException {
     }
 
     /** Returns an error whose position in the statement is unknown. */
-    public static QueryException unplaced(ErrorCode code, String text) {
-        return unplaced(code, text, null);
+    public static QueryException withoutPosition(ErrorCode code, String text) {
+        return withoutPosition(code, text, null);
     }
 
-    public static QueryException unplaced(ErrorCode code, String text, @Nullable Throwable cause) {
+    public static QueryException withoutPosition(ErrorCode code, String text, @Nullable Throwable cause) {
         return new QueryException(code, text, null, prefixed(code, text), cause);
     }
 

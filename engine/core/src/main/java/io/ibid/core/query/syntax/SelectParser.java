@@ -263,7 +263,7 @@ final class SelectParser {
     }
 
     /** Reads ORDER BY, LIMIT and OFFSET of a mutation, where they may come in any order. */
-    Command.Range looseRange() {
+    Command.Range rangeInAnyOrder() {
         int at = in.at();
         List<Command.OrderTerm> order = List.of();
         Expression limit = null;

@@ -89,7 +89,7 @@ final class EntryReader {
     /** Whether the entry has exactly the values that the statement sees, so that the document need not be read. */
     boolean isCertain(Entry entry) {
         int flags = entry.flags();
-        if ((flags & Entry.CUT) != 0) {
+        if ((flags & Entry.TRUNCATED) != 0) {
             return false;
         }
         return !isAffected || ((flags & Entry.TYPED) == 0 && typing.declared().isEmpty());

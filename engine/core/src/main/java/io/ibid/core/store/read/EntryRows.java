@@ -73,8 +73,8 @@ final class EntryRows implements FoundRows {
                 entry = next;
                 return true;
             }
-            if ((next.flags() & Entry.CUT) != 0) {
-                group = openGroup(next.cutPrefix());
+            if ((next.flags() & Entry.TRUNCATED) != 0) {
+                group = openGroup(next.truncatedPrefix());
                 if (group.next()) {
                     return true;
                 }

@@ -127,6 +127,6 @@ public final class DocumentEntries {
                 return false;
             }
         }
-        return old.isIdenticalTo(now);
+        return old.hasSameBytes(now);
     }
 }

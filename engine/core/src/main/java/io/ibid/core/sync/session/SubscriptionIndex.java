@@ -95,7 +95,8 @@ final class SubscriptionIndex {
             PredicateIndex<Entry> index = subscribers.byCondition.getOrDefault(query.typing(), new PredicateIndex<>());
             List<Criterion> criteria = index.leastShared(query.criteria());
             if (criteria == null
-                    || (readable != null && index.sharers(criteria) >= subscribers.byReadRules.sharers(readable))) {
+                    || (readable != null
+                            && index.entriesSharing(criteria) >= subscribers.byReadRules.entriesSharing(readable))) {
                 return false;
             }
             Entry entry = new Entry(session, List.of(query), criteria);

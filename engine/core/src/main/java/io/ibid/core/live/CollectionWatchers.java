@@ -11,19 +11,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The watchers of one collection's changes. Loop only. */
-final class Audience {
+final class CollectionWatchers {
 
     /** The watchers with the same typing, for which a document is read only once. */
-    private record Group(Typing typing, Set<Witness> witnesses, PredicateIndex<Witness> index) {}
+    private record Group(Typing typing, Set<Watcher> watchers, PredicateIndex<Watcher> index) {}
 
     private final List<Group> groups = new ArrayList<>();
     private List<Typing> typings = List.of();
-    private final Set<Witness> untestable = new LinkedHashSet<>();
+    private final Set<Watcher> untestable = new LinkedHashSet<>();
 
-    void add(Witness witness) {
-        Typing typing = witness.typing();
+    void add(Watcher watcher) {
+        Typing typing = watcher.typing();
         if (typing == null) {
-            untestable.add(witness);
+            untestable.add(watcher);
             return;
         }
         Group group = group(typing);
@@ -32,20 +32,20 @@ final class Audience {
             groups.add(group);
             typings = groups.stream().map(Group::typing).toList();
         }
-        group.witnesses.add(witness);
-        group.index.add(witness, witness.criteria());
+        group.watchers.add(watcher);
+        group.index.add(watcher, watcher.criteria());
     }
 
-    void remove(Witness witness) {
-        Typing typing = witness.typing();
+    void remove(Watcher watcher) {
+        Typing typing = watcher.typing();
         if (typing == null) {
-            untestable.remove(witness);
+            untestable.remove(watcher);
             return;
         }
         Group group = group(typing);
-        if (group != null && group.witnesses.remove(witness)) {
-            group.index.remove(witness, witness.criteria());
-            if (group.witnesses.isEmpty()) {
+        if (group != null && group.watchers.remove(watcher)) {
+            group.index.remove(watcher, watcher.criteria());
+            if (group.watchers.isEmpty()) {
                 groups.remove(group);
                 typings = groups.stream().map(Group::typing).toList();
             }
@@ -74,19 +74,19 @@ final class Audience {
     int size() {
         int size = 0;
         for (Group group : groups) {
-            size += group.witnesses.size();
+            size += group.watchers.size();
         }
         return size;
     }
 
     /** Visits the watchers that cannot test documents, and so are affected by every change. */
-    void forEachUntestable(Consumer<Witness> action) {
+    void forEachUntestable(Consumer<Watcher> action) {
         new ArrayList<>(untestable).forEach(action);
     }
 
-    void forEachTestable(Consumer<Witness> action) {
+    void forEachTestable(Consumer<Watcher> action) {
         for (Group group : groups) {
-            new ArrayList<>(group.witnesses).forEach(action);
+            new ArrayList<>(group.watchers).forEach(action);
         }
     }
 
@@ -96,7 +96,7 @@ final class Audience {
      *
      * @return the number of visits
      */
-    int find(Typing typing, @Nullable Row before, @Nullable Row after, Consumer<Witness> found) {
+    int find(Typing typing, @Nullable Row before, @Nullable Row after, Consumer<Watcher> found) {
         Group group = group(typing);
         return group == null ? 0 : group.index.find(before, after, found);
     }

@@ -7,17 +7,17 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** A set of ids that lets each document pass once. */
-final class Seen implements Admission {
+final class SeenIds implements IdFilter {
     private final Scope scope;
     private final Set<DocumentId> ids = new LinkedHashSet<>();
     private long bytes;
 
-    Seen(Scope scope) {
+    SeenIds(Scope scope) {
         this.scope = scope;
     }
 
     @Override
-    public boolean admits(DocumentId id) {
+    public boolean accepts(DocumentId id) {
         if (!ids.add(id)) {
             return false;
         }
@@ -32,7 +32,7 @@ final class Seen implements Admission {
     }
 
     /** Empties the set and releases its memory, as the inner side of a join must for each outer row. */
-    void forget() {
+    void clear() {
         ids.clear();
         if (bytes > 0) {
             scope.memory().shrink(bytes);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Watches the changes of one collection for a live query. Loop only. */
-interface Witness {
+interface Watcher {
 
     /**
      * Returns the typing with which the watcher reads documents, or null if it cannot test them, so that every change

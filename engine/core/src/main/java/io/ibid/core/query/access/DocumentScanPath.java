@@ -13,9 +13,9 @@ import java.util.List;
  * The access path without an index: a scan of all documents, or of those whose ids the conditions allow, forwards or
  * backwards. Documents are stored in id order, so they act as a free index on the id. Stateless.
  */
-public final class ScanWay {
+public final class DocumentScanPath {
 
-    private ScanWay() {}
+    private DocumentScanPath() {}
 
     /** Returns the shape of a term's documents as an index on the id. */
     public static IndexShape ids(Term term) {

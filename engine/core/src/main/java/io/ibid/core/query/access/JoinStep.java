@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param advised whether the join is planned only for ADVISE, so that an index may be missing
  * @param text the statement, for messages
  */
-public record Joined(
+public record JoinStep(
         boolean outer,
         Access access,
-        Demand demand,
+        RowRequirements requirements,
         @Nullable Compiled gate,
         Expression on,
         @Nullable Compiled after,
@@ -40,7 +40,7 @@ public record Joined(
      * @throws QueryException if the term would have to be scanned in full for each of those rows
      */
     Plan over(Plan rows, Source source, Scope scope) {
-        Plan inner = AccessChooser.choose(access, demand, source, scope).rows();
+        Plan inner = AccessChooser.choose(access, requirements, source, scope).rows();
         if (!advised && !access.mayBeScanned() && isScan(inner)) {
             Term term = access.term();
             throw QueryException.at(

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * The counters of one operator. Its input is the previous operator's output, so the input is not counted. The executing
  * thread writes the counters, and any thread may read them.
  */
-final class Tally {
+final class OperatorCounters {
     private static final int ROWS = 0;
     private static final int COMPUTING_NS = 1;
     private static final int STORE_NS = 2;

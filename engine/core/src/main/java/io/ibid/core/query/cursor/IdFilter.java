@@ -3,8 +3,8 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.value.DocumentId;
 
 /** Filters the documents that a scan finds, by their ids. */
-interface Admission {
+interface IdFilter {
 
     /** Called once for each document that the scan would return. */
-    boolean admits(DocumentId id);
+    boolean accepts(DocumentId id);
 }

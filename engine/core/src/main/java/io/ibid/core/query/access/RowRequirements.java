@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param bounds how many rows are needed if they come in the requested order; null for all
  * @param changed the fields that the statement changes while it reads
  */
-public record Demand(
+public record RowRequirements(
         @Nullable List<OrderKey> order, FieldUse use, Plan.@Nullable Bounds bounds, SortedSet<Path> changed) {
 
     /** Requires all rows in full, in any order. */
-    static final Demand ALL = new Demand(List.of(), FieldUse.WHOLE, null, new TreeSet<>());
+    static final RowRequirements ALL = new RowRequirements(List.of(), FieldUse.WHOLE, null, new TreeSet<>());
 
     /** One field to sort by. */
     public record OrderKey(Path path, boolean descending) {}

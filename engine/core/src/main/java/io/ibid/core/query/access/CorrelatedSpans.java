@@ -21,10 +21,10 @@ import java.util.List;
  * @param covered for each condition, whether the spans will imply it
  * @param includeMissing whether the first key may be MISSING in the spans
  */
-record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMissing) {
+record CorrelatedSpans(int keys, int equalKeys, boolean[] covered, boolean includeMissing) {
     private static final int SAMPLED_MAX = 8;
 
-    static SoughtSpans of(IndexShape index, List<Restriction> conditions) {
+    static CorrelatedSpans of(IndexShape index, List<Restriction> conditions) {
         boolean[] covered = new boolean[conditions.size()];
         int keys = 0;
         int equal = 0;
@@ -46,7 +46,7 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
             equal += point && equal == keys ? 1 : 0;
             keys++;
         }
-        return new SoughtSpans(keys, equal, covered, missing);
+        return new CorrelatedSpans(keys, equal, covered, missing);
     }
 
     private static List<Integer> restricting(Path path, List<Restriction> conditions) {
