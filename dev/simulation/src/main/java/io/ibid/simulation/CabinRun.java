@@ -36,9 +36,9 @@ public final class CabinRun {
     private static final long AGREEMENT_US_MAX = 600_000_000;
 
     /**
-     * @param agreementMs from the last order until every device has every order
-     * @param airtimeShare of a radio's capacity that was used, on average
-     * @param presenceShare the part of that capacity which presence took
+     * @param agreementMs the time from the last order until every device has every order
+     * @param airtimeShare the average share of a radio's capacity that was used
+     * @param presenceShare the share of a radio's capacity that presence messages used
      */
     public record Report(long agreementMs, double airtimeShare, double presenceShare, int orders, long dials) {}
 

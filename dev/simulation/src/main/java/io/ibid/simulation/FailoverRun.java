@@ -45,8 +45,8 @@ public final class FailoverRun {
 
     /**
      * @param events how often each kind of event happened
-     * @param trace the last lines
-     * @param hash of the whole trace
+     * @param trace the last lines of the trace
+     * @param hash the hash of the whole trace
      */
     public record Report(
             long seed,
@@ -96,9 +96,9 @@ public final class FailoverRun {
     }
 
     /**
-     * Odd seeds have tiny thresholds, and all have tiny fragments.
+     * Runs one seed. Odd seeds have tiny thresholds, and all seeds have tiny log fragments.
      *
-     * @param listener gets every line of the trace
+     * @param listener receives every line of the trace
      */
     public static Report run(long seed, Ablation ablation, ThresholdCoverage coverage, Consumer<String> listener) {
         Tuning tuning = (seed % 2 == 0 ? Tuning.production() : Tuning.tiny(seed))

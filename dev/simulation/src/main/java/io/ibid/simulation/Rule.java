@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The rules of the design that can be left out to see whether the runs notice, by the promise that should fall first.
+ * The protocol rules that a run can disable, to test the oracles. Each rule names the invariants that should fail first
+ * without it.
  */
 public enum Rule {
     LWWDROP(Promise.DOCUMENTS),
@@ -62,7 +63,7 @@ public enum Rule {
     APPLYCLOCK(Promise.REPLICAS),
     NOFENCE(Promise.FAILOVER);
 
-    /** What is guaranteed, with the names of the invariants. */
+    /** A group of related invariants. */
     private enum Promise {
         DOCUMENTS("I1, I13 and the tables of documents"),
         ORDER("I2"),
@@ -89,22 +90,22 @@ public enum Rule {
         this.promise = promise;
     }
 
-    /** The name that the command line takes. */
+    /** Returns the rule's name on the command line. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The rule of a name. */
+    /** Returns the rule with this command-line name. */
     public static Optional<Rule> of(String text) {
         return Arrays.stream(values()).filter(rule -> rule.text().equals(text)).findFirst();
     }
 
-    /** The switch that leaves it out. */
+    /** Returns the switch that disables the rule. */
     public Ablation ablation() {
         return Ablation.valueOf(name());
     }
 
-    /** All rules in lines of invariants and names. */
+    /** Returns a table with one line for each group of invariants, which lists the rules of that group. */
     public static List<String> table() {
         return Arrays.stream(Promise.values())
                 .map(promise -> String.format(

@@ -7,14 +7,14 @@ import io.ibid.simulation.scenario.RunPlan;
 import java.util.SplittableRandom;
 
 /**
- * What is chosen for a run; its seed says all the rest. Immutable.
+ * The options of a run. The seed decides everything else. Immutable.
  *
- * @param peers how many; 0: as many as the seed says
- * @param ablation the rule to leave out
- * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
+ * @param peers the number of peers, or 0 to let the seed choose it
+ * @param ablation the rule to disable
+ * @param isStormy whether faults are aimed at the moments when messages are in flight
  * @param thresholds which runs get tiny thresholds
- * @param shopPercent of the storms have logins and attachments
- * @param hasRadios whether every storm is one among moving devices with radios
+ * @param shopPercent the percentage of storms that have logins and attachments
+ * @param hasRadios whether every storm runs among moving devices with radios
  */
 public record RunOptions(
         int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent, boolean hasRadios) {
@@ -30,33 +30,33 @@ public record RunOptions(
         MIXED
     }
 
-    /** With the usual share of shops. */
+    /** Creates options with the default share of shops. */
     public RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
         this(peers, ablation, isStormy, thresholds, SHOP_PERCENT, false);
     }
 
-    /** With the thresholds of production. */
+    /** Creates options with the thresholds of production. */
     public RunOptions(int peers, Ablation ablation, boolean isStormy) {
         this(peers, ablation, isStormy, Thresholds.PRODUCTION);
     }
 
-    /** Every rule is in place, and things go wrong at any time. */
+    /** All rules are enabled, and faults occur at random times. */
     public static final RunOptions USUAL = new RunOptions(0, Ablation.NONE, false);
 
-    /** Every rule is in place, and things go wrong at the worst time. */
+    /** All rules are enabled, and faults occur while messages are in flight. */
     public static final RunOptions STORMY = new RunOptions(0, Ablation.NONE, true);
 
-    /** The same with tiny thresholds in every run. */
+    /** Returns a copy in which every run has tiny thresholds. */
     public RunOptions tiny() {
         return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent, hasRadios);
     }
 
-    /** The same with a shop's storm in every run. */
+    /** Returns a copy in which every run is a storm in a shop. */
     public RunOptions inShops() {
         return new RunOptions(peers, ablation, true, thresholds, 100, false);
     }
 
-    /** The same with a storm among radios in every run. */
+    /** Returns a copy in which every run is a storm among radios. */
     public RunOptions withRadios() {
         return new RunOptions(peers, ablation, true, thresholds, 0, true);
     }

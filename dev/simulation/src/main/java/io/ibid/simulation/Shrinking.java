@@ -8,18 +8,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the small run in a large one that goes wrong: as few steps as possible, then without each peer that is not
- * needed for it.
+ * Reduces a failing run to a small one that still fails: first to as few steps as possible, and then to the peers that
+ * the failure needs.
  */
 public final class Shrinking {
 
     private Shrinking() {}
 
     /**
-     * Shrinks the run of a seed as long as the same invariant falls, and runs what is left.
+     * Shrinks the run of a seed for as long as the same invariant fails, and then traces the smallest run.
      *
-     * @param trace gets the legend and every line of the last run
-     * @return null when nothing goes wrong
+     * @param trace receives the legend and every line of the smallest run
+     * @return null if the seed does not fail
      */
     public static SimulationRun.@Nullable Report shrink(long seed, RunOptions options, Consumer<String> trace) {
         RunPlan whole = options.plan(seed);
@@ -44,7 +44,10 @@ public final class Shrinking {
         return SimulationRun.run(whole.only(steps, absent), trace);
     }
 
-    /** Where more steps are right and fewer wrong as well, some such number. */
+    /**
+     * Finds the fewest failing steps by bisection. If failures are not monotonic in the number of steps, the result is
+     * only a local minimum.
+     */
     private static long fewest(RunPlan plan, SortedSet<Integer> absent, long enough, String invariant) {
         long tooFew = -1;
         long wrong = enough;

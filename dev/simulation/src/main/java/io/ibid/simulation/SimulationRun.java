@@ -65,11 +65,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few peers that write, sync, and fail in every way, in virtual time: the production database in simulated processes,
- * on simulated disks and links. One seed is one run, down to every byte.
+ * One simulation run: the production database runs in simulated processes, on simulated disks and links, in virtual
+ * time. The seed determines every byte of the run.
  *
- * <p>First all is busy and breaks; then everything is fixed and nothing is written any more, and within a while all
- * must be equal, all acknowledged, and quiet.
+ * <p>In the <em>busy</em> phase, applications write and faults occur. In the <em>calm</em> phase, all faults are
+ * repaired and nothing is written. Within a bounded time, the peers must then converge, acknowledge every commit, and
+ * become idle.
  */
 public final class SimulationRun implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
@@ -81,7 +82,7 @@ public final class SimulationRun implements Cluster {
     private static final long INSPECTION_US = 500_000;
     private static final long QUIET_US = 5_000_000;
 
-    /** The time in which radios notice their lost links, and make a mesh that has settled. */
+    /** The time that radios get to notice their lost links and to form a stable mesh. */
     private static final long RADIO_MESH_US = 60_000_000;
 
     private final RunPlan plan;
@@ -112,15 +113,15 @@ public final class SimulationRun implements Cluster {
     private record Shop(ShopDay day, ShopOracle oracle) {}
 
     /**
-     * How a run went.
+     * The outcome of a run.
      *
-     * @param violation what did not hold; null for nothing
-     * @param frameChecksum equal for runs that send the same frames at the same times
-     * @param traceHash equal for equal runs
-     * @param steps how many things were made to happen
+     * @param violation the invariant that failed, or null
+     * @param frameChecksum a checksum that is equal for runs that send the same frames at the same times
+     * @param traceHash a hash that is equal for runs with the same trace
+     * @param steps the number of writes, faults and other actions that the run has injected
      * @param messages the kinds of messages that were sent
-     * @param shares by invariant, the documents that it checked
-     * @param trace the last lines
+     * @param shares for each invariant, the share of documents that it checked
+     * @param trace the last lines of the trace
      * @param syncState after a violation, a line for each session and each remote peer without one; otherwise empty
      */
     public record Report(
@@ -139,7 +140,7 @@ public final class SimulationRun implements Cluster {
             List<String> syncState,
             @Nullable Violation violation) {
 
-        /** What the histories of single documents have found, before there was a run. */
+        /** Reports a violation in the single-document histories, which are checked before the run starts. */
         static Report ofHistory(long seed, String wrong) {
             Violation violation = new Violation("I1", wrong);
             return new Report(
@@ -159,7 +160,7 @@ public final class SimulationRun implements Cluster {
                     violation);
         }
 
-        /** One line, for people. */
+        /** Returns a summary in one line. */
         @Override
         public String toString() {
             return "seed " + seed + ": " + peers + " peers, " + transactions + " transactions, " + commits
@@ -239,7 +240,7 @@ public final class SimulationRun implements Cluster {
     }
 
     private void listen(Consumer<Connection> connected, BiConsumer<Connection, Message> heard) {
-        // Whoever speaks in the place of an absent peer is a liar, and need not be readable.
+        // Only a hostile peer sends from the address of an absent peer, and its frames need not be decodable.
         network.listen(connection -> {
             connected.accept(connection);
             return isAbsent(peer(connection.from()))
@@ -249,20 +250,19 @@ public final class SimulationRun implements Cluster {
     }
 
     /**
-     * Runs the run of a seed, for people to look at.
+     * Runs a seed with a full trace.
      *
-     * @param trace gets the legend, and a line for everything that happens
+     * @param trace receives the legend, and a line for each event
      */
     public static Report run(long seed, RunOptions options, Consumer<String> trace) {
         return run(options.plan(seed), trace);
     }
 
-    /** Runs a given plan. */
     static Report run(RunPlan plan) {
         return runTuned(plan, line -> {});
     }
 
-    /** Likewise, for people to look at. */
+    /** Runs a plan with a full trace. */
     static Report run(RunPlan plan, Consumer<String> trace) {
         Trace.LEGEND.forEach(trace);
         Report report = runTuned(plan, trace);
@@ -277,7 +277,10 @@ public final class SimulationRun implements Cluster {
                 plan.tuning(), () -> RunTuning.run(plan.ablation(), () -> new SimulationRun(plan, trace).run()));
     }
 
-    /** In storms and where backfills are shown as they come, some peers come later and have much to backfill. */
+    /**
+     * Starts the peer, now or later. In storms and with progressive initial sync, some peers start late, so that they
+     * have a long backfill.
+     */
     private void arrive(SimulatedPeer peer) {
         boolean isLate =
                 plan.isStormy() ? random.nextBoolean() : plan.machine().isProgressive() && random.nextInt(5) == 0;
@@ -314,12 +317,7 @@ public final class SimulationRun implements Cluster {
                 roaming.reunite();
             }
             runUntilQuiet();
-            secrets.check();
-            if (schedule == null) {
-                seen.requireNobodyAccused();
-            }
-            judgement.settled(plan.traffic().collections());
-            watching.forEach(ObserverOracle::settled);
+            checkFinalState();
             if (shop != null) {
                 closeShop(shop);
             } else if (schedule == null && turnover.openScopes()) {
@@ -347,11 +345,22 @@ public final class SimulationRun implements Cluster {
                 violation);
     }
 
-    /** The last scope or login has stopped withholding documents, and peers must agree on those too. */
+    /** Checks convergence again, after the last sync scope or login has stopped withholding documents. */
     private void settleAgain() {
         runUntilQuiet();
+        if (roaming != null) {
+            judgement.radiosFormOneMesh();
+        }
+        checkFinalState();
+    }
+
+    private void checkFinalState() {
         secrets.check();
+        if (plan.schedule() == null) {
+            seen.requireNobodyAccused();
+        }
         judgement.settled(plan.traffic().collections());
+        watching.forEach(ObserverOracle::settled);
     }
 
     private void closeShop(Shop open) {
@@ -360,6 +369,7 @@ public final class SimulationRun implements Cluster {
         if (open.day.grantAllRights()) {
             settleAgain();
         }
+        open.day.awaitBlobsAtRestoredServer();
         if (plan.endsWithBacklog()) {
             new Backlog(this, random.split()).deliver();
         }
@@ -399,7 +409,7 @@ public final class SimulationRun implements Cluster {
         return lines;
     }
 
-    /** Everything happens by chance. */
+    /** Runs the busy phase of a run without a scenario, in which all actions are random. */
     private void beBusy(Traffic traffic) {
         peers.stream().filter(peer -> !isAbsent(peer)).forEach(this::arrive);
         repeat(traffic.writesPerSecond(), () -> write(any()));
@@ -495,7 +505,10 @@ public final class SimulationRun implements Cluster {
         inspection.run(() -> started(peer, process));
     }
 
-    /** Only a fault that passes may keep a peer from opening its store, and it must not be reported as damage. */
+    /**
+     * Retries a failed start. Only a transient fault may keep a peer from opening its store, and the peer must not
+     * report that fault as damage.
+     */
     private void startAgainLater(SimulatedPeer peer, IbidException failure) {
         FileDisk files = peer.files();
         if (files == null || !files.wasTroubled() || failure.code() != ErrorCode.STORE_BACKEND) {
@@ -538,8 +551,8 @@ public final class SimulationRun implements Cluster {
     }
 
     /**
-     * The oracles treat a salvage as a restart. They cannot read a store that a failed salvage has left closed, so that
-     * process ends.
+     * Handles a salvage, which the oracles treat as a restart. They cannot read a store that a failed salvage has left
+     * closed, so that process is killed.
      */
     private void salvaged(SimulatedPeer peer) {
         if (Objects.requireNonNull(peer.files()).isOpen()) {
@@ -558,7 +571,7 @@ public final class SimulationRun implements Cluster {
             Destruction destruction = files.takeDestruction();
             oracle.damaged(peer.number(), state, destruction::covers, isRestored);
             if (shop != null) {
-                shop.oracle.damaged(peer.number(), state, destruction);
+                shop.oracle.damaged(peer.number(), destruction);
             }
         }
     }
@@ -598,7 +611,7 @@ public final class SimulationRun implements Cluster {
         watching.forEach(observer -> observer.publishedBy(peer, commit));
     }
 
-    /** What the peer tells its users of the subscription. */
+    /** Returns whether the peer reports the subscription as complete to its application. */
     private boolean isComplete(int peer, SimulatedQuery query) {
         SimulatedPeer.Process process = peers.get(peer).process();
         return process != null
@@ -620,9 +633,9 @@ public final class SimulationRun implements Cluster {
         }
     }
 
-    // ---- what happens
+    // ---- actions
 
-    /** Again and again while the run is busy, at random moments. */
+    /** Repeats an action at random times during the busy phase. */
     private void repeat(double perSecond, Runnable event) {
         long waitUs = (long) (-Math.log(1 - random.nextDouble()) * 1_000_000 / perSecond);
         step(waitUs, () -> {
@@ -681,7 +694,7 @@ public final class SimulationRun implements Cluster {
         retractIfRejected(peers.get(peer), head);
         writes.accept(transaction);
         Change change = transaction.seal();
-        // A write that the disk rejects must leave no trace, so the oracle does not know it.
+        // A write that the disk rejects must leave no trace, so the oracle does not record it.
         boolean isRejected = peers.get(peer).anyDisk() instanceof PowerCutStorage disk && disk.rejectsWrites();
         if (change instanceof Change.Local local && !isRejected) {
             inspection.run(() -> {
@@ -695,7 +708,10 @@ public final class SimulationRun implements Cluster {
         return change;
     }
 
-    /** Whether files reject a write shows only after its decision. */
+    /**
+     * Removes a rejected write from the oracle. With sorted files, a rejection is known only after the write has been
+     * decided.
+     */
     private void retractIfRejected(SimulatedPeer peer, Head head) {
         SimulatedPeer.Process process = peer.process();
         if (peer.files() != null

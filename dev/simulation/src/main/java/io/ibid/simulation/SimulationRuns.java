@@ -22,20 +22,19 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/**
- * Many runs, one after the other for who looks at them, several at once for the machine. Runs have nothing in common.
- */
+/** Executes many independent runs in parallel, and reports their results in order. */
 public final class SimulationRuns {
     private static final int AHEAD = 4;
 
     private SimulationRuns() {}
 
     /**
-     * Runs the runs of a range of seeds, each on one thread.
+     * Runs a range of seeds. Each run uses one thread.
      *
      * @param last the last seed, inclusive
-     * @param histories of single documents before each run: they show what is wrong although all agree on it
-     * @param each gets the reports in the order of the seeds, up to the first with a violation
+     * @param histories the number of single-document histories before each run. They find wrong merge results on which
+     *     all peers would agree
+     * @param each receives the reports in the order of the seeds, up to the first one with a violation
      */
     public static void run(
             long first, long last, RunOptions options, int histories, Consumer<SimulationRun.Report> each) {
@@ -51,10 +50,10 @@ public final class SimulationRuns {
     }
 
     /**
-     * Runs one run of many peers who all have the same documents, each linked with about three others, while some of
-     * them come and go.
+     * Runs one large mesh in which all peers have the same documents. Each peer has about three links, and some peers
+     * stop and restart.
      *
-     * @param progress is told now and then how far it is, for people who wait
+     * @param progress receives occasional progress messages
      */
     public static SimulationRun.Report crowd(long seed, int peers, int documents, Consumer<String> progress) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -67,9 +66,9 @@ public final class SimulationRuns {
     }
 
     /**
-     * Plays the scenarios to which chance hardly ever leads, a run for each, with every rule in place.
+     * Runs each scripted scenario once, with all rules enabled.
      *
-     * @param each gets the reports, up to the first with a violation
+     * @param each receives the reports, up to the first one with a violation
      */
     public static void scenarios(long seed, Consumer<SimulationRun.Report> each) {
         List<RunPlan> plans = new ArrayList<>(ResetScenarios.plans(seed));
@@ -82,19 +81,22 @@ public final class SimulationRuns {
         });
     }
 
-    /** Plays a device whose rights are narrowed, whose login expires, and whose login is revoked. */
+    /** Runs the scenario in which a device's rights are narrowed, its login expires, and its login is revoked. */
     public static SimulationRun.Report logins(long seed) {
         return SimulationRun.run(LoginScenario.plan(seed));
     }
 
-    /** What peers can say to each other and none of those said in these runs. */
+    /** Returns the kinds of messages that a range of seeds should reach, but that are missing from {@code messages}. */
     public static List<String> unseen(SortedSet<String> messages) {
         return MessageLog.ALL.stream()
                 .filter(message -> !messages.contains(message))
                 .toList();
     }
 
-    /** Computes something for each number on all cores, and hands it over in order until told to stop. */
+    /**
+     * Computes a result for each number on all cores, and passes the results in order to the predicate until it returns
+     * false.
+     */
     static <T> void inOrder(long first, long last, LongFunction<T> work, Predicate<T> goesOn) {
         int threads = Runtime.getRuntime().availableProcessors();
         ArrayDeque<Future<T>> running = new ArrayDeque<>();

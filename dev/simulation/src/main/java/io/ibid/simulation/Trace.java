@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** What happened, in columns. Keeps the last lines, and a hash over all of them. */
+/** The event log of a run, in columns. It keeps the last lines, and a hash of all lines. */
 final class Trace {
-    /** What the columns are, and what stands in the third. */
+    /** Explains the columns, and the events in the third column. */
     static final List<String> LEGEND = List.of(
             "# milliseconds  who        what       with",
             "# start: the commit it opens at, and what it subscribes to    commit: one of its own    unit: one that it got from a neighbour",
@@ -25,7 +25,7 @@ final class Trace {
     private final ArrayDeque<String> last = new ArrayDeque<>();
     private long hash = 0xcbf29ce484222325L;
 
-    /** @param listener gets every line */
+    /** @param listener receives every line */
     Trace(VirtualTime time, Consumer<String> listener) {
         this.time = time;
         this.listener = listener;
@@ -43,7 +43,7 @@ final class Trace {
         }
     }
 
-    /** The same for the same run in every JVM. */
+    /** Returns a hash that is the same for the same run in every JVM. */
     long hash() {
         return hash;
     }

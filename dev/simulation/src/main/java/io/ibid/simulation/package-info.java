@@ -2,22 +2,23 @@
  * Deterministic simulation of the unmodified core: disks that lose power, links that break and clocks that jump, all in
  * virtual time.
  *
- * <p>A run is a function of its seed, so a failure prints one number and that number replays it.
- * {@link io.ibid.simulation.SimulationRun} puts one run together from these packages, each of which uses only those
- * above it in this list:
+ * <p>A run is a function of its seed, so a failure prints one number, and that number replays it.
+ * {@link io.ibid.simulation.SimulationRun} assembles a run from these packages, each of which uses only those above it
+ * in this list:
  *
  * <ol>
- *   <li>{@code network}: virtual time and connections
- *   <li>{@code machine}: devices, their disks and processes
- *   <li>{@code population}: how peers are linked and what they subscribe to
- *   <li>{@code oracle}: the invariants
- *   <li>{@code workload}: what the applications do
- *   <li>{@code fault}: what goes wrong
- *   <li>{@code scenario}: the plan of a run, random or scripted
+ * <li>{@code network}: virtual time and connections
+ * <li>{@code disk}: a folder of files that can fail
+ * <li>{@code machine}: devices, their disks and processes
+ * <li>{@code population}: how peers are linked and what they subscribe to
+ * <li>{@code oracle}: the invariants
+ * <li>{@code workload}: the actions of the applications
+ * <li>{@code fault}: the injected faults
+ * <li>{@code scenario}: the plan of a run, random or scripted
  * </ol>
  *
- * <p>Two packages stand alone. {@code kernel} checks the histories of single documents, and {@code contract} checks
- * implementations of storage.
+ * <p>Three packages serve other tests. {@code kernel} checks the histories of single documents, {@code contract} checks
+ * implementations of storage, and {@code failover} simulates the servers of a cluster.
  */
 @NullMarked
 package io.ibid.simulation;

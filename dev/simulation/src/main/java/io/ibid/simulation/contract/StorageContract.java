@@ -23,23 +23,26 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every {@link Storage} must do, as sentences that can be run. Each module that implements a storage runs the same
- * list as dynamic tests; a difference between the storage of the simulation and the one of production would make the
- * simulation worthless.
+ * The contract of {@link Storage}, as executable checks. Each module that implements a storage runs the same list as
+ * dynamic tests, because the simulation is worthless if its storage behaves differently from the storage of production.
  *
- * <p>A check throws {@link AssertionError}. It needs no test library, so that it can live beside the simulation.
+ * <p>A failing check throws {@link AssertionError}. The checks need no test library, so they can be part of the
+ * simulator's main code.
  */
 public final class StorageContract {
 
     /** The storage under test. */
     public interface Subject {
-        /** Opens it: empty the first time, later with what was left when the storage opened before was closed. */
+        /**
+         * Opens the storage. It is empty the first time, and later contains the data that the previous opening has
+         * left.
+         */
         Storage open();
     }
 
-    /** One sentence of the contract. */
+    /** One requirement of the contract. */
     public record Check(String sentence, Body body) {
-        /** @throws AssertionError when the storage does not keep the sentence */
+        /** @throws AssertionError if the storage violates the requirement */
         public void run(Subject subject) {
             body.run(subject);
         }
@@ -53,7 +56,7 @@ public final class StorageContract {
 
     private StorageContract() {}
 
-    /** All checks; each needs a subject of its own. */
+    /** Returns all checks. Each check needs a subject of its own. */
     public static List<Check> checks() {
         return List.of(
                 new Check("a batch is applied in order", StorageContract::appliesInOrder),

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Drives a storage and a sorted map through the same random histories and compares what they show. */
+/** Applies the same random operations to a storage and to a sorted map, and compares their contents. */
 final class StorageModel {
 
     private static final int SEEDS = 8;
@@ -93,7 +93,9 @@ final class StorageModel {
         }
     }
 
-    /** A third of the keys keeps the promise of removeOnce all its life; the others never use it. */
+    /**
+     * A third of the keys always meet the precondition of {@code removeOnce}. The other keys are never removed with it.
+     */
     private static boolean isOnce(byte[] key) {
         return key.length > 0 && key[0] <= ONCE_MAX && key[0] >= 0;
     }

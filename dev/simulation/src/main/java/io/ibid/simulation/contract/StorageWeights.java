@@ -9,8 +9,8 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 
 /**
- * What {@link StorageContract} asks of the weights of ranges: they need not be exact, but ten times as much must look
- * like more.
+ * Checks the estimated weights of key ranges for {@link StorageContract}. They need not be exact, but a range with ten
+ * times the data must weigh more.
  */
 final class StorageWeights {
     private static final int ENTRIES = 10_000;

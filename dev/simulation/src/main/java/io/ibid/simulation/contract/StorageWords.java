@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The words in which {@link StorageContract} speaks: text for keys and values, and what is expected of them. */
+/** Assertions and helpers for {@link StorageContract}, which writes keys and values as strings. */
 final class StorageWords {
     private StorageWords() {}
 

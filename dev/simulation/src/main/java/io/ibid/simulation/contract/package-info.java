@@ -1,5 +1,5 @@
 /**
- * What every {@link io.ibid.core.storage.Storage} must do. Each module that implements one runs these checks against
+ * The contract of {@link io.ibid.core.storage.Storage}. Each module that implements a storage runs these checks against
  * it.
  */
 @NullMarked

@@ -32,21 +32,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What flipped bits have destroyed in a store of sorted files. It is found without the salvage: an entry is destroyed
- * if a plain store on the damaged files does not return it as it was written. A journal counts up to its first damaged
- * block. One thread.
+ * The entries that flipped bits have destroyed in a store of sorted files. They are found independently of the salvage:
+ * an entry is destroyed if a plain store on the damaged files does not return it as it was written. A journal counts up
+ * to its first damaged block. One thread.
  */
 public final class Destruction {
     private static final int USERS_MAX = 4;
 
     private final Set<ByteBuffer> keys = new HashSet<>();
     private final Map<String, Integer> collectionNumbers = new TreeMap<>();
-    /** Whether something was destroyed that any document may depend on, such as the name of an author. */
+    /** Whether an entry was destroyed that any document may depend on, such as the name of an actor. */
     private boolean isTotal;
 
     private boolean coversUsers;
 
-    /** Adds what the folder's flipped bits destroy. The store in it must be closed, and is not changed. */
+    /**
+     * Adds the entries that the folder's flipped bits destroy. The store in the folder must be closed, and is not
+     * changed.
+     */
     public void add(SimulatedFolder folder) {
         try (Storage written = open(folder.afterKill(), name -> false);
                 Storage damaged = openDamaged(folder);
@@ -79,7 +82,10 @@ public final class Destruction {
                         key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
 
-    /** A name in the lost part of the journal concerns only the documents in that part. */
+    /**
+     * Returns whether the entry is in a damaged table. A name in the lost part of the journal affects only the
+     * documents in that part.
+     */
     private static boolean isInTable(Snapshot damaged, byte[] key) {
         try {
             damaged.get(key);
@@ -93,7 +99,10 @@ public final class Destruction {
         return key[0] == Keys.META && key[1] == dictionary;
     }
 
-    /** The manifest has two copies and can be derived from the files, so its damage destroys nothing. */
+    /**
+     * Opens a copy of the damaged store. The manifest's damage is ignored, because it has two copies and can be derived
+     * from the files.
+     */
     private static Storage openDamaged(SimulatedFolder folder) {
         SimulatedFolder damaged = folder.afterKill();
         Predicate<String> isTable = name -> name.endsWith(".table");
@@ -116,7 +125,10 @@ public final class Destruction {
         folder.setContent(name, content);
     }
 
-    /** The opening sees no flipped bit, because what it reads of a table can be derived from the table's blocks. */
+    /**
+     * Opens the store, and hides flipped bits until it is open, because the metadata of a table can be derived from the
+     * table's blocks.
+     */
     private static Storage open(SimulatedFolder folder, Predicate<String> showsFlips) {
         folder.setReadHook(name -> false);
         Storage storage = SortedStorage.open(

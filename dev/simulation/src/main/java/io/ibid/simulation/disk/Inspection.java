@@ -3,8 +3,8 @@ package io.ibid.simulation.disk;
 import java.util.function.Supplier;
 
 /**
- * Tells the disks of a run when an oracle reads. Such a read does not fail and sees no damage, so only the product's
- * own reads can meet a fault. One thread.
+ * Signals to the disks of a run that an oracle is reading. Such a read never fails and sees no damage, so only the
+ * product's own reads can hit a fault. One thread.
  */
 public final class Inspection {
     private boolean isActive;

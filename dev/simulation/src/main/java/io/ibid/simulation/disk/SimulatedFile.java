@@ -9,7 +9,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** The content of a file in the system's cache, and on the disk. Its arrays never change, so copies share them. */
+/**
+ * The bytes of a file, both in the operating system's cache and on the disk. Its arrays never change, so copies share
+ * them.
+ */
 final class SimulatedFile {
     static final int SECTOR_BYTES = 512;
 
@@ -21,7 +24,7 @@ final class SimulatedFile {
     private final List<byte[][]> sectors = new ArrayList<>();
 
     private final BitSet dirty = new BitSet();
-    /** By position: the bits that differ from what was written. A write heals them. */
+    /** By position: the bits that differ from the written bytes. A write of that position clears them. */
     private final TreeMap<Integer, Integer> flips = new TreeMap<>();
 
     private int length;
@@ -47,7 +50,7 @@ final class SimulatedFile {
         return count;
     }
 
-    /** Applies the flipped bits to what {@link #read} has returned. */
+    /** Applies the flipped bits to the bytes that {@link #read} has returned. */
     void showFlips(long position, byte[] read, int count) {
         if (count > 0) {
             flips.subMap((int) position, (int) position + count)
@@ -93,7 +96,8 @@ final class SimulatedFile {
     }
 
     /**
-     * As on Linux, the sectors count as clean after a failed fsync. Only another write is sure to get them to the disk.
+     * Simulates a failed fsync. As on Linux, the sectors then count as clean, and only another write is sure to get
+     * them to the disk.
      */
     void failForce() {
         dirty.clear();
@@ -132,7 +136,10 @@ final class SimulatedFile {
         return left;
     }
 
-    /** The sector has new bytes up to some point. Behind it are the old ones, or noise where it held only zeros. */
+    /**
+     * Leaves one unsynced sector half written. It has the new bytes up to a random offset, and then the old bytes, or
+     * noise if it held only zeros.
+     */
     private void tearOneSector(SimulatedFile left, Random random) {
         int[] unsynced = IntStream.range(0, left.sectors.size())
                 .filter(sector -> sectors.get(sector).length > 1)

@@ -68,14 +68,17 @@ public final class SimulatedFolder implements Folder {
         capacityBytes = bytes;
     }
 
-    /** What a power cut would leave now. Each creation and deletion since the folder's last fsync may be lost. */
+    /**
+     * Returns the folder that a power cut would leave now. Each creation and deletion since the folder's last fsync may
+     * be lost.
+     */
     public synchronized SimulatedFolder afterPowerCut(Random random) {
         return afterPowerCut(random, false);
     }
 
     /**
-     * Likewise on a disk that does not write a sector atomically: half of the time, a sector of each file that was
-     * being written is torn.
+     * Like {@link #afterPowerCut}, on a disk that does not write sectors atomically. Half of the time, one sector is
+     * torn in each file with unsynced writes.
      */
     public synchronized SimulatedFolder afterTearingPowerCut(Random random) {
         return afterPowerCut(random, random.nextBoolean());
@@ -95,7 +98,10 @@ public final class SimulatedFolder implements Folder {
         return left;
     }
 
-    /** What the next process would find if this one were killed now: everything, but no more durable than it is. */
+    /**
+     * Returns the folder that the next process would find if this one were killed now. It has all writes, but the
+     * unsynced ones are still not durable.
+     */
     public synchronized SimulatedFolder afterKill() {
         SimulatedFolder left = new SimulatedFolder();
         files.forEach((name, file) -> left.files.put(name, file.copy()));
@@ -139,7 +145,7 @@ public final class SimulatedFolder implements Folder {
         return file(name).durableLength();
     }
 
-    /** Fsyncs the files with such names, past the hook. */
+    /** Fsyncs the files whose names match, without calling the hook. */
     public synchronized void forceFiles(Predicate<String> names) {
         files.keySet().stream().filter(names).forEach(name -> file(name).force());
     }

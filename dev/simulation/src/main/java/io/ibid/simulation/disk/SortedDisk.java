@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of sorted files under a simulated peer, beside a model in memory. The peer reads what the files hold, and
+ * A store of sorted files under a simulated peer, paired with a model in memory. The peer reads from the files, and
  * each crash is checked against the model. The model alone decides how much a crash keeps, so a run has the same trace
  * with and without files.
  */
@@ -52,7 +52,7 @@ public final class SortedDisk {
         storage.sync();
     }
 
-    /** @param model closed with the result; gives the weights, on which query plans depend */
+    /** @param model supplies the weights, on which query plans depend. It is closed together with the result */
     public Snapshot snapshot(Snapshot model) {
         return new FileSnapshot(storage.snapshot(), model);
     }

@@ -1,4 +1,4 @@
-/** A simulated disk and background, on which the store of sorted files runs as it does in production. */
+/** A simulated folder and background executor, on which the store of sorted files runs as it does in production. */
 @NullMarked
 package io.ibid.simulation.disk;
 

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads and writes to every server that believes it leads, and checks the answers. Each write inserts a document
- * of its own and increments one counter, so the final state shows which writes took effect, and how often.
+ * Sends reads and writes to every server that believes it is the leader, and checks the responses. Each write inserts a
+ * document of its own and increments one counter, so the final state shows which writes took effect, and how often.
  */
 public final class Clients {
     private static final String WRITES = "writes";
@@ -41,13 +41,13 @@ public final class Clients {
     private final Surroundings run;
     private final List<SimulatedServer> servers;
     private final SortedSet<Integer> acknowledged = new TreeSet<>();
-    /** The writes whose error promised that they had no effect. */
+    /** The writes whose error guaranteed that they had no effect. */
     private final SortedSet<Integer> rejected = new TreeSet<>();
 
     private final SortedSet<Long> acknowledgedCommits = new TreeSet<>();
     private int writes;
     private int deviceWrites;
-    /** The newest commit that a client has been told of, by a write or a read. */
+    /** The newest commit that a write or a read has returned to a client. */
     private long newestSeen;
 
     private @Nullable StoreId storeId;
@@ -66,7 +66,7 @@ public final class Clients {
         return acknowledged.size();
     }
 
-    /** One request to each leader. */
+    /** Sends one request to each leader. */
     public void request() {
         List<SimulatedServer> leaders =
                 servers.stream().filter(server -> server.leader() != null).toList();
@@ -154,7 +154,7 @@ public final class Clients {
                 || code == ErrorCode.STORE_CLOSED;
     }
 
-    /** A device writes locally, and syncs when it can. */
+    /** Writes locally on a device, which syncs when it can. */
     public void writeOn(Database device) {
         int from = deviceWrites;
         int to = from + 1 + (run.random().nextInt(4) == 0 ? run.random().nextInt(30) : 0);
@@ -209,7 +209,7 @@ public final class Clients {
         }
     }
 
-    /** Checks a database that is at rest against all that the clients were told. */
+    /** Checks an idle database against all responses that the clients have received. */
     public void verify(String who, Database database) {
         try (Published state = database.published()) {
             for (int number = 0; number < writes; number++) {

@@ -3,10 +3,13 @@ package io.ibid.simulation.failover;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What goes wrong in a cluster, and a placement that reacts to it: late, and without the old leader's knowledge. */
+/**
+ * Injects faults into a cluster. It also simulates the placement, which reacts to a fault late, and without informing
+ * the old leader.
+ */
 public final class FailoverFaults {
     private static final long SHORT_US = 2_000_000;
-    /** Beyond the time after which a leader gives up its term. */
+    /** Longer than the time after which a leader gives up its term. */
     private static final long LONG_US = 14_000_000;
 
     private final Surroundings run;
@@ -47,7 +50,7 @@ public final class FailoverFaults {
         });
     }
 
-    /** One fault, mostly at the leader. */
+    /** Injects one fault, usually at the leader. */
     public void strike() {
         if (run.time().nowUs() >= endUs) {
             return;
@@ -103,7 +106,8 @@ public final class FailoverFaults {
     }
 
     /**
-     * Starts the servers that are down, and returns the one that is to lead. Pauses and outages run out by themselves.
+     * Ends the faults, starts the servers that are down, and returns the assigned leader. Pauses and outages expire by
+     * themselves.
      */
     public SimulatedServer end() {
         run.log().setFaultRate(0);

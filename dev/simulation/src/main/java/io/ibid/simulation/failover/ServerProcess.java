@@ -8,7 +8,10 @@ import io.ibid.simulation.network.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** One life of a server's process: its clock, and its threads as events that a pause delays and a crash drops. */
+/**
+ * One incarnation of a server's process. It has a clock, and models its threads as events, which a pause delays and a
+ * crash drops.
+ */
 final class ServerProcess implements Clock, Randomness {
     private static final long WALL_START_MS = 1_750_000_000_000L;
 
@@ -51,7 +54,9 @@ final class ServerProcess implements Clock, Randomness {
         });
     }
 
-    /** Blocks one of the process's threads: the rest of the run continues inside this call. */
+    /**
+     * Blocks one of the process's threads until the condition holds. The rest of the run continues inside this call.
+     */
     void block(BooleanSupplier until) {
         while (!isRunning() || !until.getAsBoolean()) {
             if (!isUp) {

@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The production database of one term, on that {@link Term} as its storage. */
+/** The production database of one leader term. It uses that {@link Term} as its storage. */
 final class SimulatedLeader implements SimulatedNetwork.Port {
     private static final long HEAP_BYTES = 1 << 20;
     private static final long WORK_US = 500;
@@ -46,7 +46,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable Database database;
     /**
-     * Jobs that have begun and not reported back. Closing waits for them, as it waits for the threads of a real
+     * The jobs that have started and not yet completed. Closing waits for them, as it waits for the threads of a real
      * database.
      */
     private int runningJobs;
@@ -172,8 +172,8 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
     }
 
     /**
-     * The job is always the storage's {@code sync}. It runs as a waiter, so that the fsyncs of two leaders may end in
-     * any order.
+     * Returns the executor of fsyncs. Its job is always the storage's {@code sync}, which runs as a waiter, so that the
+     * fsyncs of two leaders may end in any order.
      */
     private Offload fsyncs() {
         return (sync, done) -> soon(() -> {

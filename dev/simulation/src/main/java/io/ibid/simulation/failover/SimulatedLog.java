@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition with the checkpoint behind which it is trimmed. All readers see the same records, and nothing else is
- * promised: an append may be lost, duplicated, or overtaken by records that were sent many seconds later.
+ * A log partition, with the checkpoint up to which it is trimmed. All readers see the same records, and nothing else is
+ * guaranteed: an append may be lost, duplicated, or overtaken by records that were sent many seconds later.
  */
 public final class SimulatedLog {
     private static final long LATENCY_US = 2_000;
@@ -35,7 +35,9 @@ public final class SimulatedLog {
         this.random = random;
     }
 
-    /** How many of a thousand appends are lost, and how many each are late and duplicated. */
+    /**
+     * Sets how many of a thousand appends are lost. The same number are delayed, and the same number are duplicated.
+     */
     public void setFaultRate(int perThousand) {
         faultsPerThousand = perThousand;
     }
@@ -48,7 +50,7 @@ public final class SimulatedLog {
         return time.nowUs() >= downUntilUs;
     }
 
-    /** Limits each producer to so many bytes a second; 0 lifts the limit. */
+    /** Limits the throughput of each producer. A quota of 0 lifts the limit. */
     public void setQuota(long bytesPerSecond) {
         quotaBytesPerSecond = bytesPerSecond;
     }
@@ -58,8 +60,8 @@ public final class SimulatedLog {
     }
 
     /**
-     * @param isSenderUp half of the records that are in flight die with their sender
-     * @param onSettled runs when the sender learns that the record has arrived or failed; one that has failed may still
+     * @param isSenderUp whether the sender still runs. Half of the records in flight are lost with their sender
+     * @param onSettled runs when the sender learns that the record has arrived or failed. A failed record may still
      *     arrive
      */
     void append(byte[] record, BooleanSupplier isSenderUp, Runnable onSettled) {
@@ -86,7 +88,7 @@ public final class SimulatedLog {
         }
     }
 
-    /** @param record null for one that was not sealed with the cluster key */
+    /** @param record null stands for a record that was not sealed with the cluster key */
     public void add(byte @Nullable [] record) {
         records.add(record);
         readers.forEach(Runnable::run);
@@ -108,7 +110,10 @@ public final class SimulatedLog {
         return records.get(Math.toIntExact(offset));
     }
 
-    /** Keeps a copy of a replica's disk, unless it is older than the log's start, and trims the log behind it. */
+    /**
+     * Stores a copy of a replica's disk as the checkpoint, unless it is older than the log's start, and trims the log
+     * up to it.
+     */
     public void checkpoint(PowerCutStorage disk) {
         long offset = offsetOf(disk);
         if (offset > start) {
@@ -133,7 +138,7 @@ public final class SimulatedLog {
         }
     }
 
-    /** How often a CLAIM follows a fragment that does not end its entry. */
+    /** Counts the CLAIMs that directly follow a fragment which does not end its entry. */
     public int tornEntries() {
         int torn = 0;
         boolean isUnfinished = false;

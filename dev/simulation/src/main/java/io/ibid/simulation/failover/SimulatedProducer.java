@@ -16,7 +16,7 @@ final class SimulatedProducer implements LogClient {
     private int inFlight;
     private long settledEnd;
 
-    /** @param isMute whether records are lost at present */
+    /** @param isMute whether this server's records are currently lost */
     SimulatedProducer(VirtualTime time, SimulatedLog log, ServerProcess process, BooleanSupplier isMute) {
         this.time = time;
         this.log = log;
@@ -24,7 +24,7 @@ final class SimulatedProducer implements LogClient {
         this.isMute = isMute;
     }
 
-    /** The broker takes no record for a while, and loses none. */
+    /** Makes the broker accept no records for a while. No record is lost. */
     void stallFor(long us) {
         throttledUntilUs = time.nowUs() + us;
         process.after(us, this::send);

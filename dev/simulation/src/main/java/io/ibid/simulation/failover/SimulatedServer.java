@@ -79,12 +79,12 @@ public final class SimulatedServer {
         }
     }
 
-    /** The server's records reach the log, but it does not learn of that: its acknowledgements are lost. */
+    /** Loses the server's acknowledgements for a while: its records reach the log, but it cannot read them back. */
     public void deafenFor(long us) {
         deafUntilUs = run.time().nowUs() + us;
     }
 
-    /** The server's records are lost. */
+    /** Loses the server's records for a while. */
     public void muteFor(long us) {
         muteUntilUs = run.time().nowUs() + us;
     }
@@ -188,7 +188,10 @@ public final class SimulatedServer {
             nextOffset = protocol.attach(disk, log.start(), log.end());
         }
 
-        /** Writers learn of a confirmation before the store has the batch, so the two are separate events. */
+        /**
+         * Reads records. Writers learn of a confirmation before the store has the batch, so the two are separate
+         * events.
+         */
         private void read(SimulatedLog log) {
             protocol.logReaches(log.end());
             long until = Math.min(log.end(), nextOffset + 1 + process.below(FETCH_RECORDS_MAX));

@@ -5,7 +5,7 @@ import io.ibid.simulation.network.VirtualTime;
 import java.util.SplittableRandom;
 
 /**
- * What the servers of one run share.
+ * The environment that the servers of one run share.
  *
  * @param batchBytes the size from which a change is written in parts
  */
@@ -17,7 +17,7 @@ public record Surroundings(
         long batchBytes,
         Events events) {
 
-    /** Where devices reach whichever server began to lead last. */
+    /** The address at which devices reach the server that most recently became the leader. */
     public static final String ADDRESS = "cluster";
 
     /** Receives the trace of a run. */

@@ -8,7 +8,7 @@ import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Everything that goes wrong in a run while it is busy, one thing at a time and at random. One thread. */
+/** Injects random faults into the network, clocks, disks and processes during the busy phase of a run. One thread. */
 public final class Faults {
     private static final long CUT_US_MAX = 20_000_000;
     private static final long DOWN_US_MAX = 3_000_000;
@@ -25,7 +25,7 @@ public final class Faults {
         this.peers = cluster.peers();
     }
 
-    /** One more. */
+    /** Injects one random fault. */
     public void happen() {
         SimulatedPeer peer = any();
         switch (random.nextInt(12)) {
@@ -83,8 +83,8 @@ public final class Faults {
     }
 
     /**
-     * The first write of a process begins with an fsync of its own, and the oracle cannot foresee that this rejects the
-     * write.
+     * Returns whether the process has written. Its first write begins with an extra fsync, and the oracle cannot
+     * foresee that a failure of that fsync rejects the write.
      */
     private static boolean hasWritten(SimulatedPeer.Process process) {
         try (Published state = process.database().published()) {
@@ -92,7 +92,10 @@ public final class Faults {
         }
     }
 
-    /** The oracle expects a restart after a write that may have reached the disk, so such a failure stays. */
+    /**
+     * Repairs the disk after a delay. If a failed write may have reached the disk, the failure stays, because the
+     * oracle then expects a restart.
+     */
     private void repairSoon(SimulatedPeer peer) {
         PowerCutStorage disk = peer.disk();
         cluster.time().after(random.nextLong(2_000_000), () -> {
@@ -103,7 +106,7 @@ public final class Faults {
         });
     }
 
-    /** An operator restarts a process whose disk has failed. */
+    /** Restarts the process after a delay, as an operator would after a disk failure. */
     private void dieSoon(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         cluster.time().after(random.nextLong(2_000_000), () -> {

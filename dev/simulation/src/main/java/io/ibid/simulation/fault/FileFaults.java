@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 
 /**
- * The faults of peers that run on a {@link FileDisk}. They strike the store's files and the attachment files alike. As
- * in a storm, each seed leaves some kinds out. One thread.
+ * Injects faults into the peers that run on a {@link FileDisk}. They affect both the store's files and the attachment
+ * files. As in a storm, each seed omits some kinds of faults. One thread.
  */
 public final class FileFaults {
     private static final long TROUBLE_US_MAX = 3_000_000;
@@ -32,7 +32,9 @@ public final class FileFaults {
     private final SplittableRandom random;
     private final List<Kind> kinds = new ArrayList<>();
 
-    /** @param isServer by the peer's number; a server's files are not damaged, because it waits for its operator */
+    /**
+     * @param isServer tests a peer's number. A server's files are not damaged, because a server waits for its operator
+     */
     public FileFaults(Cluster cluster, Faults faults, IntPredicate isServer, SplittableRandom random) {
         this.cluster = cluster;
         this.faults = faults;
@@ -44,7 +46,7 @@ public final class FileFaults {
         }
     }
 
-    /** One more, if the peer is on files. */
+    /** Injects one random fault, if the peer runs on files. */
     public void happen(SimulatedPeer peer) {
         FileDisk disk = peer.files();
         if (disk == null) {
@@ -78,7 +80,10 @@ public final class FileFaults {
         }
     }
 
-    /** The cut falls into a commit, a flush or a merge; if the peer is down, into its next opening. */
+    /**
+     * Schedules a power cut inside a commit, a flush or a merge. If the peer is down, the cut falls into its next
+     * opening.
+     */
     private void cutPowerSoon(SimulatedPeer peer, FileDisk disk) {
         disk.cutPowerAtOperation(random.nextInt(SKIPPED_OPERATIONS_MAX), () -> {
             cluster.trace(peer.address(), "disk", "loses power");
@@ -105,7 +110,7 @@ public final class FileFaults {
             case 0 -> faults.die(peer);
             case 1 -> readAll(peer);
             default -> {
-                // A merge, a session or a later opening meets the damage.
+                // A merge, a session or a later opening will find the damage.
             }
         }
     }
@@ -118,7 +123,7 @@ public final class FileFaults {
         }
     }
 
-    /** The faults end. A damaged peer stops, because only an opening reads the journal and the manifest. */
+    /** Ends the faults. A damaged peer is stopped, because only an opening reads the journal and the manifest. */
     public void calm() {
         for (SimulatedPeer peer : cluster.peers()) {
             repair(peer);
@@ -129,7 +134,7 @@ public final class FileFaults {
         }
     }
 
-    /** Each peer that runs reads all its data, and so meets the damage that is left. */
+    /** Makes each running peer read all its data, so that it finds any remaining damage. */
     public void readAll() {
         cluster.peers().forEach(this::readAll);
     }

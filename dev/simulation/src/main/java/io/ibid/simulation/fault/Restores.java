@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Takes backups of running peers, and later puts a peer's folder back to its backup. Two of three restores leave no
- * sign that the opening could find. One thread.
+ * Takes backups of running peers, and later restores a peer's folder from its backup. Two of three restores leave no
+ * sign that the opening could detect. One thread.
  */
 public final class Restores {
     private static final long DOWN_US_MAX = 1_000_000;

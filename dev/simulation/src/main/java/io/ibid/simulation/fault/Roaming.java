@@ -39,7 +39,7 @@ public final class Roaming {
         return random.nextDouble(spacingMetres * devices.size());
     }
 
-    /** One device does one thing. */
+    /** Makes one random device move, switch its adapter off, or change its LAN. */
     public void happen() {
         if (devices.isEmpty()) {
             return;
@@ -86,8 +86,8 @@ public final class Roaming {
     }
 
     /**
-     * An interrupted transfer waits a day for its sender. So a device that holds one now meets all others, and must
-     * then free it.
+     * Connects each device that holds an interrupted transfer to all others. Such a transfer waits a day for its
+     * sender, and must be freed once the two meet.
      */
     public void reunite() {
         for (SimulatedPeer device : devices) {

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults that wait for the worst moment.
+ * Injects faults at the moments when they are most likely to expose a bug.
  *
- * <p>A session is idle nearly all the time, so a fault at a random moment hardly ever meets a greeting, a comparison or
- * the end of a backfill, and two faults in a row meet two of them once in thousands of runs. A storm listens, and
- * strikes the two ends of a link while a message is in flight or being dealt with. Each seed picks some kinds of
- * messages and some kinds of blows and leaves out the others, since one blow often fixes what another has done (Groce
- * et al., "Swarm Testing", 2012). One thread.
+ * <p>A session is idle nearly all the time, so a fault at a random moment rarely hits a handshake, a reconciliation or
+ * the end of a backfill. Two such hits in a row occur once in thousands of runs. A storm therefore watches the
+ * messages, and strikes a link or one of its ends while a message is in flight or being processed. Each seed picks some
+ * kinds of messages and some kinds of faults, and omits the others, because one fault often hides the effect of another
+ * (Groce et al., "Swarm Testing", 2012). One thread.
  */
 public final class Storm {
     private static final long SHOP_LINK_US_MAX = 10_000_000;
@@ -35,7 +35,7 @@ public final class Storm {
     private final List<Blow> blows;
     private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
 
-    /** Blows lead to messages, and those to blows: there has to be an end. */
+    /** Faults cause messages, which cause further faults, so their number must be bounded. */
     private int blowsLeft;
 
     private enum Blow {
@@ -68,7 +68,7 @@ public final class Storm {
         this.blowsLeft = random.nextInt(20, 200);
     }
 
-    /** In a shop, no connection lasts longer than a few seconds. */
+    /** In a shop, schedules the end of a new connection within a few seconds. */
     public void connected(Connection connection) {
         if (shop != null) {
             Runnable end = random.nextInt(8) == 0 ? connection::forget : connection::reset;
@@ -76,7 +76,10 @@ public final class Storm {
         }
     }
 
-    /** Never strikes at once: the sender is in the middle of its turn. */
+    /**
+     * May schedule a fault for this message. The fault never occurs at once, because the sender is in the middle of a
+     * task.
+     */
     public void heard(Connection connection, Message message) {
         if (blowsLeft > 0 && random.nextDouble() < risk(message)) {
             blowsLeft--;

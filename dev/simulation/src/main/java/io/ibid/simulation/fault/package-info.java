@@ -1,4 +1,6 @@
-/** What goes wrong: faults at random times, storms that aim at messages in flight, and restored backups. */
+/**
+ * Fault injection: faults at random times, storms that aim at messages in flight, damaged files and restored backups.
+ */
 @NullMarked
 package io.ibid.simulation.fault;
 

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the oracle knows of one event: its dot, what it removed and wrote in the words of its statements, and which
- * events its author had seen. Never what became of its cells.
+ * The oracle's record of one event: its dot, the removals and writes of its statements, and the events that its author
+ * had seen. The oracle never looks at the cells that the event produced.
  */
 final class Event {
 
-    /** A pattern of slots; a null path is the whole document. */
+    /** A pattern of slots. A null path matches the whole document. */
     record Removal(@Nullable Path path, @Nullable FieldType type) {
         boolean matches(SlotKey key) {
             if (path == null) {
@@ -32,7 +32,10 @@ final class Event {
         }
     }
 
-    /** The net effect on a slot; of a counter whether the event set it, and its own amount, null when removed again. */
+    /**
+     * The net effect of the event on a slot. For a counter, it says whether the event restarted the counter, and has
+     * the event's own amount, which is null if the event removed it again.
+     */
     sealed interface Effect {
         record Value(io.ibid.core.value.Value value) implements Effect {}
 
@@ -82,7 +85,7 @@ final class Event {
         effects.put(key, new Effect.Count(before.restarted(), sum(before.amount(), amount)));
     }
 
-    /** Exact for what the tests count with: small integers and halves. */
+    /** Adds two numbers. The sum is exact for the small integers and halves that the histories use. */
     static Value sum(@Nullable Value a, Value b) {
         if (a == null) {
             return b;

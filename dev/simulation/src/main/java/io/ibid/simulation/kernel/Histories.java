@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Random histories by their seeds. Stateless. */
+/** Runs random single-document histories from their seeds. Stateless. */
 public final class Histories {
     private static final int REPLICAS_MIN = 3;
 
-    /** The rules of the kernel, and what makes each matter often. */
+    /** For each merge rule, the action that most often makes the rule matter. */
     private static final Map<Ablation, History.Action> FAVOURITES =
             Collections.unmodifiableMap(new EnumMap<>(Map.ofEntries(
                     Map.entry(Ablation.LWWDROP, History.Action.TRANSACTION),
@@ -31,15 +31,15 @@ public final class Histories {
 
     private Histories() {}
 
-    /** The rules whose absence shows in a single document. */
+    /** Returns the rules whose absence shows in a single document. */
     public static Set<Ablation> rules() {
         return FAVOURITES.keySet();
     }
 
     /**
-     * Runs the histories of a range of seeds, until one breaks a rule.
+     * Runs the histories of a range of seeds, until one violates an invariant.
      *
-     * @return what did not hold, with its seed; null when all did
+     * @return the violation with its seed, or null if there is none
      */
     public static @Nullable String violation(long from, int count, Ablation ablation) {
         for (long seed = from; seed < from + count; seed++) {
@@ -51,7 +51,10 @@ public final class Histories {
         return null;
     }
 
-    /** The history of a seed: three to five replicas, and each time something else five times as often as usual. */
+    /**
+     * Runs the history of a seed, with three to five replicas. Each seed makes one action five times as frequent as
+     * usual.
+     */
     static History run(long seed, Ablation ablation) {
         return RunTuning.run(ablation, () -> {
             History history = new History(seed, REPLICAS_MIN + (int) Math.floorMod(seed, 3L));

@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** A few replicas of one document, and what must hold after every step of any of them. */
+/** A few replicas of one document, and the invariants that must hold after each of their steps. */
 final class History {
 
-    /** A delta on its way; it may arrive late, twice, never, or at another peer's. */
+    /** A delta in flight. It may arrive late, twice, never, or at another replica. */
     record Packet(Replica sender, BitSet known, Delta delta) {}
 
     final Random random;
@@ -46,7 +46,7 @@ final class History {
     long now = 1_000;
     int refusals;
 
-    /** Few fields, so that events meet more often. */
+    /** Whether the history uses only a few fields, so that events conflict more often. */
     private boolean narrow;
 
     private final Integer[] initialEvents = new Integer[2];
@@ -85,7 +85,10 @@ final class History {
         return initialEvents[seed];
     }
 
-    /** What the other side gets, which must be what was sent. (One slot for all types has no encoding.) */
+    /**
+     * Encodes and decodes a delta, and checks that it is unchanged. With ONETYPE, one slot holds all types, which has
+     * no encoding.
+     */
     Delta throughCodec(Delta delta) {
         deltas.add(delta);
         if (Ablation.ONETYPE.isOn()) {
@@ -126,8 +129,8 @@ final class History {
     }
 
     /**
-     * Every replica pulls from every other one twice: the first round must bring everything, and the second must change
-     * nothing.
+     * Makes every replica pull from every other one twice. The first round must bring everything, and the second must
+     * change nothing.
      */
     void settle() {
         packets.forEach(packet -> replicas.get(random.nextInt(replicas.size())).receive(packet));
@@ -148,7 +151,7 @@ final class History {
 
     // ---- random histories
 
-    /** What a random history does how often. */
+    /** The actions of a random history, with their relative frequencies. */
     enum Action {
         PULL(35),
         SEND(6),
@@ -171,7 +174,9 @@ final class History {
         settle();
     }
 
-    /** Runs a random history without its end, when replicas still know different things. */
+    /**
+     * Runs the steps of a random history without the final exchange, so the replicas may still know different events.
+     */
     void runRandomSteps(Action favourite) {
         long zeroOrFive = random.nextInt(3) == 0 ? 5 : 0;
         seeds.set(0, List.of(set("a", "seed0"), restart("c", zeroOrFive)));

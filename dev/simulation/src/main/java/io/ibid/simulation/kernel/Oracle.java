@@ -19,16 +19,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what must be shown to a peer who knows a set of events, from the rules in words:
+ * Computes the document that a peer must show if it knows a given set of events. It implements the merge rules
+ * independently of the product:
  *
  * <ul>
- *   <li>A value is live until an event that has seen it overwrites or removes its slot; of several the greatest dot is
- *       shown.
- *   <li>Of a counter only the greatest known RESTART counts. An increment counts iff that is also the greatest one in
- *       its own past, and unless the run of increments by its author to which it belongs was removed by a peer who had
- *       seen the run's end (that is the accepted anomaly: who has not seen the end removes nothing of the run).
- *   <li>A map is as late as the last thing in it; of several variants the latest is shown, of equal ones the greater
- *       type.
+ * <li>A value is live until an event that has seen it overwrites or removes its slot. Among several live values, the
+ *     one with the greatest dot is shown.
+ * <li>Only the greatest known RESTART of a counter counts. An increment counts only if that RESTART is also the
+ *     greatest one in the increment's own past. An author's run of increments is removed by a peer that had seen the
+ *     end of the run. A peer that had not seen the end removes nothing of the run, which is an accepted anomaly.
+ * <li>A map's dot is the greatest dot inside it. Among several variants of a field, the latest is shown, and the
+ *     greater type wins a tie.
  * </ul>
  */
 final class Oracle {
@@ -128,7 +129,10 @@ final class Oracle {
         return last == null || sum == null ? null : new Variant(last, sum);
     }
 
-    /** The run's end, back to where its author had seen a removal of what it had until then. */
+    /**
+     * Returns the end of a run of increments, from the last point at which its author had seen the removal of the
+     * earlier ones.
+     */
     private static List<Event> sinceRemoval(List<Event> run, List<Event> removers) {
         int start = 0;
         for (int i = 0; i < run.size(); i++) {
@@ -157,7 +161,7 @@ final class Oracle {
         return (Event.Effect.Count) event.effect(key);
     }
 
-    /** Adds what is below the path, and returns the greatest dot there. */
+    /** Adds the fields below the path, and returns their greatest dot. */
     private static @Nullable Dot addFields(Path path, SortedMap<SlotKey, Variant> live, Shown shown) {
         SortedSet<String> names = new TreeSet<>(io.ibid.core.value.ValueOrder.KEYS);
         for (SlotKey key : live.keySet()) {

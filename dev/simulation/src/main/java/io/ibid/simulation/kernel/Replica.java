@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store with one document, as far as the kernel is concerned: what a store does around it, with the oracle's
- * book-keeping.
+ * One replica of a single document. It imitates what a store does around the merge code, and keeps the oracle's
+ * records.
  */
 final class Replica {
 
@@ -37,21 +37,21 @@ final class Replica {
     final History history;
     final int number;
     final HybridClock clock;
-    /** How far this device's wall clock is off. */
+    /** The error of this device's wall clock. */
     long skewMs;
 
     boolean hidesHusks;
     Document document = new Document();
     BitSet known = new BitSet();
     long commit;
-    /** Per sender, its commit up to which this replica has everything. */
+    /** For each sender, the sender's commit up to which this replica has all changes. */
     final SortedMap<Integer, Long> tokens = new TreeMap<>();
 
     private Author author;
     private int opening;
     private long stub;
 
-    /** The copy of an evicted document that the stub keeps, with the oracle's events of it; null when none is kept. */
+    /** The copy of an evicted document that the stub keeps, with the oracle's events of it. Null if no copy is kept. */
     private @Nullable Kept kept;
 
     private record Kept(Delta document, BitSet known) {}
@@ -93,7 +93,7 @@ final class Replica {
         return new Dot(HybridClock.timeFor(document.vv(), tick), author.actorFor(document.vv(), opening));
     }
 
-    /** Runs the statements in one transaction; those that find no document do nothing. */
+    /** Runs the statements in one transaction. A statement that finds no document does nothing. */
     void run(Statement... statements) {
         resumeFromCopy();
         Document before = document.copy();
@@ -189,7 +189,7 @@ final class Replica {
         return number instanceof Value.Int whole ? Value.of(-whole.value()) : Value.of(-((Value.Float) number).value());
     }
 
-    /** Where nothing was shown, an INSERT reads back what it wrote and nothing else. */
+    /** Checks that an INSERT of an invisible document reads back exactly the fields that it wrote. */
     private void requireFresh(List<Statement.Write> writes) {
         Document alone = new Document();
         Edit edit = alone.edit(new Dot(1, author.name()));
@@ -206,7 +206,7 @@ final class Replica {
         seal(before, edit.delta());
     }
 
-    /** Inserts the seed as it was at the beginning of time; the event is the same for all who do. */
+    /** Inserts an INITIAL document. All replicas that insert the same content produce the same event. */
     void initial(int seed) {
         Document before = document.copy();
         Edit edit = document.edit(nextDot());
@@ -231,7 +231,7 @@ final class Replica {
         seal(before, edit.delta());
     }
 
-    /** What a commit does: the change, merged into what was there, must make what was edited. */
+    /** Commits the edit, and checks that merging its delta into the previous state produces the edited document. */
     private void seal(Document before, Delta delta) {
         document.stamp(commit);
         if (!before.applicable(delta)) {
@@ -244,7 +244,7 @@ final class Replica {
         history.check(this);
     }
 
-    // ---- what else happens to a document
+    // ---- evictions, purges and merges
 
     void evict() {
         if (author.hasEvent(document.vv(), stub)) {
@@ -267,7 +267,10 @@ final class Replica {
         history.check(this);
     }
 
-    /** Takes all that the other one has, in one of the ways in which it can be asked. */
+    /**
+     * Merges all changes of the other replica. The deltas by version vector, by commit and in full must give the same
+     * result.
+     */
     void pull(Replica other) {
         if (other.document.isBlank()) {
             return;
@@ -322,7 +325,10 @@ final class Replica {
         }
     }
 
-    /** Takes one delta that was made at some time for a peer; asks its author again if the floor refuses it. */
+    /**
+     * Merges a delta that was made earlier, perhaps for another replica. If this replica is below the delta's floor, it
+     * pulls from the sender instead.
+     */
     void receive(History.Packet packet) {
         if (!document.applicable(packet.delta())) {
             history.refusals++;

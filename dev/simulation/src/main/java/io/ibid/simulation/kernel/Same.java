@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 
-/** When two replicas agree. */
+/** Compares the states of two replicas. */
 final class Same {
 
     private Same() {}
 
     /**
-     * The part of a state that is a function of the events: without removal cells, whose purging is everybody's own
-     * business.
+     * The part of a state that is a function of the events. It omits the markers of removed fields, which each replica
+     * purges on its own.
      *
-     * @param live the key, the dot and the content of each cell, one after the other in the order of the slots
+     * @param live the key, the dot and the content of each cell, in the order of the slots
      */
     record State(VersionVector vv, List<Object> live, SortedMap<Path, Dot> epochs) {
         static State of(Document document) {
@@ -43,7 +43,7 @@ final class Same {
         return State.of(a).equals(State.of(b));
     }
 
-    /** Everything that a store keeps. */
+    /** Returns whether the documents are equal in everything that a store keeps. */
     static boolean everything(Document a, Document b) {
         return a.vv().equals(b.vv())
                 && a.reap().equals(b.reap())

@@ -10,10 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a reader can find out about a document, as the oracle and the kernel both can say it.
+ * Everything that a reader can observe of a document, in a form that both the oracle and the product can compute.
  *
- * @param variants every typed variant of every field; a MAP is the struct of what is shown in it
- * @param types which variant of a field is shown
+ * @param variants every typed variant of every field. A MAP is the struct of its shown fields
+ * @param types the type of each field's shown variant
  */
 record Shown(boolean exists, SortedMap<SlotKey, Value> variants, SortedMap<Path, FieldType> types) {
 
@@ -48,7 +48,7 @@ record Shown(boolean exists, SortedMap<SlotKey, Value> variants, SortedMap<Path,
         return value == null ? Value.MISSING : value;
     }
 
-    /** The shown document. */
+    /** Returns the document that a query would show. */
     Value.Struct document() {
         Value.Struct.Builder struct = Value.Struct.builder();
         types.forEach((path, type) -> {

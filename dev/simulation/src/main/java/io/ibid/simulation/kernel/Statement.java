@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What users of the tested replicas may do to a document. */
+/** A statement that a history runs on a replica's document. */
 sealed interface Statement {
 
     record Insert(List<Write> writes) implements Statement {}
@@ -32,7 +32,7 @@ sealed interface Statement {
 
     record PnSet(Path path, Value number) implements Write {}
 
-    /** Sets so many fields of a map. */
+    /** Sets {@code count} fields of a map. */
     record Fill(Path path, int count) implements Write {}
 
     record Unset(Path path, @Nullable FieldType type) implements Write {}

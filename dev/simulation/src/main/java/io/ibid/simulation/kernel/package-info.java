@@ -1,11 +1,10 @@
 /**
- * Replicas of one document without a store or a network around them, and an oracle that says in words what readers must
- * be shown.
+ * Tests the merge rules in {@code io.ibid.core.crdt} on replicas of one document, without a store or a network.
  *
- * <p>A {@link io.ibid.simulation.kernel.History} writes, merges, forgets and repeats as its seed says; after every step
- * each replica must show what the events that it knows mean, and equal version vectors must be equal states. It finds
- * what a whole run of peers shows too rarely: that all agree, but on the wrong thing. The kernel under test is
- * {@code io.ibid.core.crdt}.
+ * <p>A {@link io.ibid.simulation.kernel.History} writes, merges, evicts and repeats deltas as its seed decides. After
+ * every step, each replica must show what an independent oracle computes from the events that the replica knows, and
+ * equal version vectors must mean equal states. This finds a bug that a whole run rarely shows: all peers agree, but on
+ * the wrong result.
  */
 @NullMarked
 package io.ibid.simulation.kernel;

@@ -4,7 +4,10 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Storage;
 
-/** A bulk write that waits in memory and then is one batch. Like RocksDB's, it rejects {@link Batch.RemoveOnce}. */
+/**
+ * A bulk write that is buffered in memory, and committed as one batch. Like RocksDB's, it rejects
+ * {@link Batch.RemoveOnce}.
+ */
 public final class BufferedBulkWrite implements BulkWrite {
 
     private final Storage storage;

@@ -9,8 +9,8 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * The peers of a running simulation, as workloads, faults and scenarios drive them. The oracles are told of every call.
- * One thread.
+ * The interface through which workloads, faults and scenarios drive the peers of a run. Each call also informs the
+ * oracles. One thread.
  */
 public interface Cluster {
     VirtualTime time();

@@ -3,19 +3,19 @@ package io.ibid.simulation.machine;
 import io.ibid.core.storage.Snapshot;
 
 /**
- * What a simulated peer keeps its store on. One object serves one process, and returns the disk that the next process
- * finds.
+ * The disk that holds a simulated peer's store. One object serves one process, and returns the disk that the next
+ * process finds.
  */
 public sealed interface Disk permits PowerCutStorage, FileDisk {
-    /** The power goes off and on again. */
+    /** Cuts the power, and returns the disk as the next process finds it. */
     Disk cutPower();
 
-    /** The process ends, and the machine keeps running. */
+    /** Ends the process without a power cut, and returns the disk as the next process finds it. */
     Disk reopen();
 
-    /** Another disk with all that is on this one now: a backup. */
+    /** Returns a backup: another disk with the current content of this one. */
     Disk copy(long seed);
 
-    /** The newest content of the store, past the database's caches. */
+    /** Returns the newest content of the store, bypassing the database's caches. */
     Snapshot snapshot();
 }

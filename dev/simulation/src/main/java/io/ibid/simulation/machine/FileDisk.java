@@ -25,12 +25,12 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk on which the store of sorted files runs as it does in production, without a model. Its faults strike the
- * files: reads and writes fail, the disk fills up, a power cut tears sectors in the middle of an operation, and stored
- * bytes change. One thread.
+ * A disk on which the store of sorted files runs as it does in production, without a model. Faults affect its files:
+ * reads and writes fail, the disk fills up, a power cut tears sectors in the middle of an operation, and stored bytes
+ * change. One thread.
  */
 public final class FileDisk implements Disk {
-    /** A fault that lasts until {@link #repair}, also across restarts, and destroys nothing. */
+    /** A transient fault. It lasts until {@link #repair}, also across restarts, and destroys nothing. */
     public enum Trouble {
         /** Some reads fail. */
         READ_ERRORS,
@@ -48,7 +48,7 @@ public final class FileDisk implements Disk {
         GARBAGE_SECTOR
     }
 
-    /** So small that the store's own cache hides no damage for long. */
+    /** This heap is so small that the store's own cache cannot hide damage for long. */
     private static final long HEAP_BYTES = 16 << 10;
 
     static final int FAILING_ONE_IN = 3;
@@ -62,6 +62,7 @@ public final class FileDisk implements Disk {
     private @Nullable PowerCut powerCut;
     private @Nullable Storage storage;
     private boolean wasTroubled;
+    private boolean wasEverFullOrSalvaged;
     /** Whether a bit was ever flipped or the power cut, which may have torn a sector. */
     private boolean mayBeDamaged;
 
@@ -117,14 +118,14 @@ public final class FileDisk implements Disk {
         return true;
     }
 
-    /** Opens the store as a server does, which repairs nothing unasked. */
+    /** Opens the store as a server does, without an automatic salvage. */
     Storage open(Background background) {
         storage = SortedStorage.open(folder, options(background));
         return storage;
     }
 
     /**
-     * Opens the store as a device does.
+     * Opens the store as a device does, with an automatic salvage.
      *
      * @param onSalvage called inside each salvage, at the opening or later
      */
@@ -145,7 +146,7 @@ public final class FileDisk implements Disk {
                 warning -> {});
     }
 
-    /** Notes what is destroyed before a salvage changes the files. */
+    /** Records the destroyed entries before a salvage changes the files. */
     private final class WatchedFiles implements StoreFiles {
         private final StoreFiles files;
         private final Runnable onSalvage;
@@ -176,6 +177,7 @@ public final class FileDisk implements Disk {
                 throw new AssertionError("a store is salvaged although nothing has damaged its files");
             }
             noteDestruction();
+            wasEverFullOrSalvaged = true;
             onSalvage.run();
             files.repair(salvage);
         }
@@ -187,26 +189,30 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** What the openings and salvages since the last call have found destroyed, or may have. */
+    /**
+     * Returns the entries that were destroyed at the openings and salvages since the last call. The store may not have
+     * found all of them yet.
+     */
     public Destruction takeDestruction() {
         Destruction taken = destruction;
         destruction = new Destruction();
         return taken;
     }
 
-    /** False after a salvage that has failed, and has left the store unusable until the next one. */
+    /** Returns false after a failed salvage, which leaves the store unusable until the next one. */
     public boolean isOpen() {
         return !(storage instanceof SalvagingStorage salvaging) || salvaging.isOpen();
     }
 
     // ---- faults
 
-    /** Replaces the present trouble. */
+    /** Starts a transient fault, which replaces the current one. */
     public void begin(Trouble next) {
+        wasEverFullOrSalvaged |= next == Trouble.FULL;
         setTrouble(next, next == Trouble.FULL ? folder.usedBytes() + random.nextInt(FREE_BYTES_MAX) : Long.MAX_VALUE);
     }
 
-    /** Ends the trouble, and calls off a power cut that has not happened yet. Damage stays. */
+    /** Ends the transient fault, and cancels a power cut that has not happened yet. Damage stays. */
     public void repair() {
         setTrouble(null, Long.MAX_VALUE);
         powerCut = hasLostPower() ? powerCut : null;
@@ -218,15 +224,17 @@ public final class FileDisk implements Disk {
         folder.setCapacity(capacity);
     }
 
-    /** Whether the last process ended in a trouble or lost power, which excuses its failure to open. */
+    /**
+     * Returns whether the last process ended during a transient fault or lost power, which excuses its failure to open.
+     */
     public boolean wasTroubled() {
         return wasTroubled;
     }
 
     /**
-     * Cuts the power just before one of the next operations that change the disk. All later ones fail.
+     * Cuts the power just before one of the next operations that change the disk. All later operations fail.
      *
-     * @param onCut called inside that operation; it must have the process die before anything else happens
+     * @param onCut called inside that operation. It must kill the process before any other event runs
      */
     public void cutPowerAtOperation(int skipped, Runnable onCut) {
         if (!hasLostPower()) {
@@ -260,6 +268,10 @@ public final class FileDisk implements Disk {
             folder.flip(name, sector + random.nextInt(sectorBytes), random.nextInt(Byte.SIZE));
         }
         return name;
+    }
+
+    public boolean wasEverFullOrSalvaged() {
+        return wasEverFullOrSalvaged;
     }
 
     public boolean isDamaged() {
@@ -298,6 +310,7 @@ public final class FileDisk implements Disk {
         next.setTrouble(trouble, capacityBytes);
         next.mayBeDamaged = mayBeDamaged || left != null;
         next.destruction = destruction;
+        next.wasEverFullOrSalvaged = wasEverFullOrSalvaged;
         next.wasTroubled = trouble != null || left != null;
         return next;
     }

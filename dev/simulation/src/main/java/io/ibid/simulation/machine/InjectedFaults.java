@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Breaks a rule of sync from the outside, for the ablation switches that the production code does not know. It wraps
- * the messages, the writer and the permissions of one process. One thread.
+ * Breaks a rule of sync from the outside, for the ablations that have no switch in the production code. It wraps the
+ * messages, the writer and the permissions of one process. One thread.
  */
 final class InjectedFaults implements Interceptor {
     private final Timers timers;
@@ -52,7 +52,7 @@ final class InjectedFaults implements Interceptor {
         this.writer = writer;
     }
 
-    /** NOPERM and NOWRITE: remote peers may read, or write, every document. */
+    /** Applies NOPERM and NOWRITE, with which remote peers may read, or write, every document. */
     static Permissions weaken(Permissions permissions) {
         if (!Ablation.NOPERM.isOn() && !Ablation.NOWRITE.isOn()) {
             return permissions;
@@ -93,7 +93,7 @@ final class InjectedFaults implements Interceptor {
         writer.submit(head -> head.unit(new Part(sender, Reception.ALL, entries)), ignored -> {});
     }
 
-    /** The receiver acknowledges the unit as if it had the changes that the digests name. */
+    /** Drops the digests of a chunk, so the receiver acknowledges the unit as if it had the changes that they name. */
     private static Message.Chunk withoutDigests(Message.Chunk chunk) {
         List<Message.Entry> entries = chunk.entries().stream()
                 .filter(entry -> !entry.delta().isDigest())

@@ -3,15 +3,15 @@ package io.ibid.simulation.machine;
 import java.util.SplittableRandom;
 
 /**
- * How fast the devices and links of a run are, and where the limits of their databases lie: far below those of
- * production now and then, so that a few documents reach them. Immutable.
+ * The speed of a run's devices and links, and the limits of their databases. Some runs have limits far below those of
+ * production, so that a few documents reach them. Immutable.
  *
- * @param latencyUsMax of a frame
- * @param workUsMax of a piece of work off the loop
- * @param syncUsMax of a sync of the disk
- * @param bytesPerSecond what a link carries in one direction
- * @param chunkBytes in how large pieces changes are sent
- * @param isProgressive whether first backfills are shown as they come
+ * @param latencyUsMax the longest latency of a frame
+ * @param workUsMax the longest duration of a task outside the loop
+ * @param syncUsMax the longest duration of an fsync
+ * @param bytesPerSecond the bandwidth of a link in one direction
+ * @param chunkBytes the size of the chunks in which changes are sent
+ * @param isProgressive whether peers use progressive initial sync
  */
 public record Machine(
         long latencyUsMax,
@@ -40,7 +40,10 @@ public record Machine(
                 random.nextInt(3) == 0);
     }
 
-    /** Often slow, and always with small pieces: a few dozen documents are a long backfill. */
+    /**
+     * Draws a machine that is often slow and always has small chunks, so that a few dozen documents make a long
+     * backfill.
+     */
     public static Machine cramped(SplittableRandom random) {
         return new Machine(
                 random.nextLong(500, random.nextBoolean() ? 200_000 : 5_000),
@@ -55,12 +58,12 @@ public record Machine(
                 random.nextBoolean());
     }
 
-    /** Quick, regular and roomy: for scenarios that test one thing. */
+    /** Returns a fast machine without clock skew, for scenarios that test one thing. */
     public static Machine quick(long stagedBytesInMemoryMax, long creditBytes, long unitBytesMax) {
         return new Machine(1, 100, 1_000, FAST, 0, 16 << 10, creditBytes, stagedBytesInMemoryMax, unitBytesMax, false);
     }
 
-    /** The same with disks that take up to a fifth of a second to sync. */
+    /** Returns a copy whose fsyncs take up to a fifth of a second. */
     public Machine withSlowDisks() {
         return withSlowDisks(200_000);
     }
@@ -80,8 +83,8 @@ public record Machine(
     }
 
     /**
-     * The same, but half of the time a few documents fill a batch: transactions spill, and commits are written in
-     * parts.
+     * Returns a copy in which, for half of the seeds, a few documents fill a batch. Transactions then spill, and
+     * commits are written in parts.
      */
     public Machine withSmallBatches(SplittableRandom random) {
         return new Machine(
@@ -97,7 +100,7 @@ public record Machine(
                 isProgressive);
     }
 
-    /** The same, farther from each other. */
+    /** Returns a copy with a high latency. */
     public Machine distant() {
         return new Machine(
                 400_000,
@@ -112,7 +115,7 @@ public record Machine(
                 isProgressive);
     }
 
-    /** The same with slower links. */
+    /** Returns a copy with slower links. */
     public Machine slow(long bytesPerSecondMax) {
         return new Machine(
                 latencyUsMax,
@@ -127,7 +130,7 @@ public record Machine(
                 isProgressive);
     }
 
-    /** The same, with changes that are sent in small pieces. */
+    /** Returns a copy that sends changes in small chunks. */
     public Machine inPieces() {
         Machine shown = showing();
         return new Machine(
@@ -143,7 +146,7 @@ public record Machine(
                 false);
     }
 
-    /** The same, with backfills that are shown as they come in small pieces. */
+    /** Returns a copy with progressive initial sync and small chunks. */
     public Machine showing() {
         return new Machine(
                 latencyUsMax,

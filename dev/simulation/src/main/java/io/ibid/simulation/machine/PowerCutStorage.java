@@ -21,31 +21,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage in memory that can lose power: a batch is certain to survive only once a later sync returned.
+ * A storage in memory that can lose power. A batch is certain to survive only after a later {@code sync} has returned.
  *
- * <p>One object is one process's opening of one disk. {@link #cutPower} and {@link #reopen} end it and return the
- * storage that the next process opens on the same disk. A disk writes its log in order but as far as it likes, so a
- * power cut keeps a prefix of the unsynced batches, and which one is drawn from the seed; none and all are drawn most
- * often, because they break the most programs. A crash of the process alone loses nothing: the operating system still
- * holds what was written.
+ * <p>One object represents one opening of a disk by one process. {@link #cutPower} and {@link #reopen} end it, and
+ * return the storage that the next process opens on the same disk. A disk writes its log in order, so a power cut keeps
+ * a random prefix of the unsynced batches. The empty and the full prefix are drawn most often, because they expose the
+ * most bugs. A crash of the process alone loses nothing, because the operating system still has the writes.
  *
- * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until
- * {@link #repair} or a reopening. How much of the unsynced batches a reopening finds is up to the seed, as after a
- * power cut. Thread-safe.
+ * <p>{@link #inject} arms one error at a time. After the error, all writes and syncs are rejected until {@link #repair}
+ * or a reopening. The reopening then finds a random prefix of the unsynced batches, as after a power cut. Thread-safe.
  */
 public final class PowerCutStorage implements Storage, Disk {
 
-    /** What can go wrong with a disk. */
+    /** The errors that can be injected. */
     public enum Fault {
-        /** The next write fails; whether its batch is found after reopening is up to the seed. */
+        /** The next write fails. The seed decides whether a reopening finds its batch. */
         WRITE_ERROR,
         /** The next write finds no space and leaves nothing behind. */
         DISK_FULL,
-        /** The next sync fails; which of the batches it was to save are found after reopening is up to the seed. */
+        /** The next sync fails. The seed decides which of the unsynced batches a reopening finds. */
         SYNC_ERROR
     }
 
-    /** One disk in so many runs on the store of sorted files. */
+    /** One in this many disks also runs the store of sorted files. */
     private static final int SORTED_ONE_IN = Boolean.getBoolean("ibid.simulation.sorted") ? 1 : 16;
 
     private final Random random;
@@ -55,12 +53,12 @@ public final class PowerCutStorage implements Storage, Disk {
     /** The disk's content after the newest batch that is certain to survive. */
     private MemoryStorage durable;
 
-    /** The content after each batch since, oldest first. */
+    /** The content after each unsynced batch, oldest first. */
     private final List<MemoryStorage> unsynced;
 
     /**
-     * The keys that were put while present or removed by a plain remove: removeOnce of one of them would be undefined
-     * on a real disk.
+     * The keys that were overwritten, or removed by a plain remove. On a real disk, the result of {@code removeOnce} is
+     * undefined for them.
      */
     private final Set<ByteBuffer> spoiled;
 
@@ -73,7 +71,7 @@ public final class PowerCutStorage implements Storage, Disk {
 
     private @Nullable SortedDisk files;
 
-    /** An empty disk. It has bulk writes if the seed is odd. */
+    /** Creates an empty disk. It supports bulk writes if the seed is odd. */
     public PowerCutStorage(long seed) {
         this(new Random(seed), new MemoryStorage(), List.of(), new HashSet<>(), seed % 2 != 0);
         files = (seed >>> 8) % SORTED_ONE_IN == SORTED_ONE_IN - 1 ? new SortedDisk(seed) : null;
@@ -93,7 +91,7 @@ public final class PowerCutStorage implements Storage, Disk {
         head = (unsynced.isEmpty() ? durable : unsynced.getLast()).fork();
     }
 
-    /** The power goes off and on again: keeps what was synced and a random prefix of the other batches. */
+    /** Cuts the power, and returns a storage with the synced batches and a random prefix of the others. */
     @Override
     public synchronized PowerCutStorage cutPower() {
         gone = true;
@@ -101,9 +99,8 @@ public final class PowerCutStorage implements Storage, Disk {
     }
 
     /**
-     * The process ends (closed, killed, or after a failure), the machine does not: keeps everything written, unless a
-     * write or sync failed; then it is like {@link #cutPower}. What survives is still not durable: a power cut may take
-     * it until a sync.
+     * Ends the process without a power cut, and returns a storage with all written batches. Unsynced batches stay
+     * unsynced, so a later power cut may lose them. After a failed write or sync, this acts like {@link #cutPower}.
      */
     @Override
     public synchronized PowerCutStorage reopen() {
@@ -137,14 +134,14 @@ public final class PowerCutStorage implements Storage, Disk {
         return kept == 0 ? durable : unsynced.get(kept - 1);
     }
 
-    /** Arms {@code fault}: the next operation of its kind fails. Replaces one that is armed already. */
+    /** Arms a fault, so that the next operation of its kind fails. It replaces a fault that is already armed. */
     public synchronized void inject(Fault fault) {
         armed = fault;
     }
 
     /**
-     * The cause of a failure is gone, as when space is freed. A failed write has had no effect, and the next sync saves
-     * the other batches.
+     * Removes the cause of a failure, as when space is freed. A failed write has then had no effect, and the next sync
+     * saves the other batches.
      */
     public synchronized void repair() {
         if (hasFailedBatch) {
@@ -208,7 +205,10 @@ public final class PowerCutStorage implements Storage, Disk {
         return hasBulkWrites && bytes >= DiskThreshold.BULK_WRITE_BYTES.value() ? new BufferedBulkWrite(this) : null;
     }
 
-    /** @throws AssertionError when a {@link Batch.RemoveOnce} breaks its promise, now or ever before */
+    /**
+     * @throws AssertionError if a {@link Batch.RemoveOnce} names a key that violates its precondition, in this batch or
+     *     an earlier one
+     */
     private void checkPromises(Batch batch) {
         Map<ByteBuffer, Boolean> presentByKey = new HashMap<>();
         try (Snapshot before = head.snapshot()) {
@@ -261,7 +261,7 @@ public final class PowerCutStorage implements Storage, Disk {
         return head.syncs();
     }
 
-    /** A clean end: what is unsynced is synced first, unless a write or sync failed before. */
+    /** Closes the storage cleanly. It first syncs the unsynced batches, unless a write or sync has failed. */
     @Override
     public synchronized void close() {
         if (gone) {

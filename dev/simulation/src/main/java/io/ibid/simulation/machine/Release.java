@@ -5,8 +5,8 @@ import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 
 /**
- * The release that a simulated peer passes for. It runs today's code, without the capabilities that the release does
- * not know.
+ * The release that a simulated peer imitates. The peer runs the current code, without the capabilities that the release
+ * lacks.
  */
 public enum Release {
     V0_1_0(Message.Hello.LZ4 | Message.Hello.LANES | Message.Hello.LAZY),

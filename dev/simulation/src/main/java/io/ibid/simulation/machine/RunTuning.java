@@ -14,12 +14,12 @@ public final class RunTuning {
 
     private RunTuning() {}
 
-    /** Does the work on this thread under the ablation, with the thresholds that are in force. */
+    /** Runs the work on this thread under the ablation, with the current thresholds. */
     public static <T> T run(Ablation ablation, Supplier<T> work) {
         return ablation.isOn() ? work.get() : run(Tuning.inForce().with(ablation), work);
     }
 
-    /** Does the work on this thread under a tuning; with null, under the one that is in force. */
+    /** Runs the work on this thread under a tuning. A null tuning keeps the current one. */
     public static <T> T run(@Nullable Tuning tuning, Supplier<T> work) {
         if (tuning == null) {
             return work.get();

@@ -10,8 +10,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Stands for the certificate authority of a simulated database. A credential is the encoded grant itself, since nobody
- * forges one.
+ * Simulates the certificate authority of a database. A credential is simply the encoded grant, because no simulated
+ * peer forges one.
  */
 public final class SimulatedAuthority {
     public static final PeerKey KEY = PeerKey.of(HexFormat.of().parseHex("03" + "ca".repeat(PeerKey.LENGTH - 1)));
@@ -34,7 +34,7 @@ public final class SimulatedAuthority {
         return Revocation.create("userID = :user", args, "simulated", wallMs, new SimulatedSignatures(KEY)::sign);
     }
 
-    /** Permissions to read and to write the documents of one collection that satisfy the respective rule. */
+    /** Returns permissions to read and to write the documents of one collection that satisfy the respective rule. */
     public static Permissions permit(String collection, String readRule, String writeRule) {
         return Permissions.parse(Value.Struct.builder()
                 .put("read", rules(collection, readRule))
@@ -42,12 +42,12 @@ public final class SimulatedAuthority {
                 .build());
     }
 
-    /** Permissions to read and write all of a collection but one document. */
+    /** Returns permissions to read and write a whole collection, except for one document. */
     public static Permissions allBut(DocumentKey document) {
         return permit(document.collection(), isNot(document), isNot(document));
     }
 
-    /** The rule that holds for every other document of the collection. */
+    /** Returns a rule that matches every other document of the collection. */
     public static String isNot(DocumentKey document) {
         return "_id != " + Json.write(document.id().value());
     }

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blob files of one device. They outlive its processes; a power cut takes or tears what was written to a partial
- * file since its last sync.
+ * The blob files of one device, which outlive its processes. A power cut loses or tears the writes to a partial file
+ * since its last fsync.
  */
 public final class SimulatedBlobs implements Blobs {
     private final SortedMap<String, byte[]> finished = new TreeMap<>();
@@ -35,13 +35,14 @@ public final class SimulatedBlobs implements Blobs {
     private boolean isSilent;
     private boolean keepsFiles = true;
 
-    /** From now on nothing more can be written, or it can again. */
+    /** Sets whether the disk is full, so that all writes fail. */
     public void fill(boolean isFull) {
         full = isFull;
     }
 
     /**
-     * Replaces the present trouble. Like a {@link FileDisk}, the files then fail some calls, or all that need space.
+     * Starts a transient fault, which replaces the current one. As on a {@link FileDisk}, some calls then fail, or all
+     * that need space.
      */
     public void begin(FileDisk.Trouble next) {
         trouble = next;
@@ -70,7 +71,7 @@ public final class SimulatedBlobs implements Blobs {
         return everDamaged.contains(name);
     }
 
-    /** The bytes of a finished file, past all faults; null if there is none. */
+    /** Returns the bytes of a finished file without injecting a fault, or null if there is no such file. */
     public byte @Nullable [] content(String name) {
         return finished.get(name);
     }
@@ -81,12 +82,12 @@ public final class SimulatedBlobs implements Blobs {
         }
     }
 
-    /** With false, no content is fetched into a file, as in a cluster without an object store. */
+    /** With false, no blob can be fetched into a file, as in a cluster without an object store. */
     public void keepFiles(boolean keeps) {
         keepsFiles = keeps;
     }
 
-    /** While silent, the work that would wait for an object store does not begin. */
+    /** Sets whether the object store is unresponsive. Transfers that need it are held back until it responds again. */
     public void silenceObjectStore(boolean silent) {
         isSilent = silent;
         if (!silent) {
@@ -106,7 +107,7 @@ public final class SimulatedBlobs implements Blobs {
         };
     }
 
-    /** The file is in the object store only, as on a new leader, until it is opened. */
+    /** Leaves the file only in the object store until it is opened, as on a new leader. */
     public void dropLocalCopy(String name) {
         remote.add(name);
     }
@@ -125,7 +126,7 @@ public final class SimulatedBlobs implements Blobs {
         return new TreeSet<>(finished.keySet());
     }
 
-    /** A backup, which holds the finished files. */
+    /** Returns a backup, which has the finished files. */
     public SimulatedBlobs copy() {
         SimulatedBlobs copy = new SimulatedBlobs();
         copy.finished.putAll(finished);
@@ -190,7 +191,7 @@ public final class SimulatedBlobs implements Blobs {
 
         @Override
         public void close() {
-            // Nothing is held.
+            // There is nothing to release.
         }
     }
 
@@ -236,7 +237,10 @@ public final class SimulatedBlobs implements Blobs {
             this.name = name;
         }
 
-        /** The length may be old or new. Each changed sector is old, new, or new up to some point. */
+        /**
+         * Simulates a power cut. The file has its old or its new length, and each changed sector is old, new, or partly
+         * new.
+         */
         void cutPower() {
             byte[] left = Arrays.copyOf(synced, random.nextBoolean() ? synced.length : bytes.length);
             for (int at = 0; at < left.length; at += SimulatedFolder.SECTOR_BYTES) {
@@ -281,7 +285,7 @@ public final class SimulatedBlobs implements Blobs {
 
         @Override
         public void close() {
-            // What is there stays there.
+            // The written bytes stay in the partial file.
         }
     }
 }

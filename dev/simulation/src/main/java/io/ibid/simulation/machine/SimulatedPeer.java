@@ -52,16 +52,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device: a disk, a clock, and the process that runs on it now. Dying takes the process and everything it had
- * planned; what the disk still holds is up to the {@link Disk}. The database in the process is the production code. One
- * thread.
+ * One simulated device: a disk, a clock, and the process that currently runs on it. When the process dies, its
+ * scheduled tasks are dropped, and the {@link Disk} decides which writes survive. The database in the process is the
+ * production code. One thread.
  */
 public final class SimulatedPeer {
     public static final String DATABASE = "simulated";
     public static final String ADDRESS = "peer-";
     public static final long WALL_START_MS = 1_750_000_000_000L;
 
-    /** So small that caches evict, and that staging and transactions spill. */
+    /** This heap is so small that caches evict, and that staging and transactions spill. */
     private static final long HEAP_BYTES = 1 << 20;
 
     private final VirtualTime time;
@@ -84,13 +84,16 @@ public final class SimulatedPeer {
     private SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
     private @Nullable Antenna antenna;
-    /** From the next start on. */
+    /** The limit of staged changes. A change takes effect at the next start. */
     public long stagingBytesMax = 8L << 30;
 
-    /** From the next start on. */
+    /** The largest frame. A change takes effect at the next start. */
     public int frameBytesMax = 1 << 20;
 
-    /** Whether a remote peer without a login is believed to be a server, from its next session on. */
+    /**
+     * Whether this peer believes a remote peer without a login that claims to be a server. A change takes effect at the
+     * next session.
+     */
     public boolean believesServers = true;
 
     /** The {@code stale_peer_policy} from the next start on. */
@@ -99,24 +102,24 @@ public final class SimulatedPeer {
     /** The {@code power_profile} from the next start on. */
     public String powerProfile = "FOREGROUND";
 
-    /** Whether it is a regional server from its next start on. Its upstream are the peers that it dials. */
+    /**
+     * Whether this peer is a regional server, from its next start on. Its upstream servers are the peers that it dials.
+     */
     public boolean isRegional;
 
-    /** Whether it has sessions only while both ends have a login. */
+    /** Whether this peer accepts a session only if both ends have a login. */
     public boolean requiresLogins;
 
-    /** From the next start on. */
+    /** The release that this peer imitates. A change takes effect at the next start. */
     public Release release = Release.CURRENT;
 
     /** Called right after a running process has salvaged its store, or has failed to. */
     public Runnable onSalvaged = () -> {};
 
-    /** Makes a further interceptor for each process. */
+    /** Creates an additional interceptor for each process. */
     public Supplier<Interceptor> interceptor = () -> Interceptor.NONE;
 
-    /**
-     * @param isServer whether it takes everything; else it takes what it subscribes
-     */
+    /** @param isServer whether the peer wants all documents, rather than those that it subscribes to */
     public SimulatedPeer(
             VirtualTime time,
             SimulatedNetwork network,
@@ -172,7 +175,7 @@ public final class SimulatedPeer {
         return disk instanceof FileDisk files ? files : null;
     }
 
-    /** Call it before the first start. The peer then keeps its store in sorted files, which faults can strike. */
+    /** Makes the peer keep its store in sorted files, which faults can damage. Call it before the first start. */
     public void useFiles(Inspection inspection) {
         disk = new FileDisk(random.nextLong(), inspection);
     }
@@ -181,7 +184,10 @@ public final class SimulatedPeer {
         return blobs;
     }
 
-    /** Call it before the first start. It changes the peer key, because radios tell devices apart by its beginning. */
+    /**
+     * Gives the peer a radio. Call it before the first start, since it changes the peer key, by whose prefix radios
+     * tell devices apart.
+     */
     public void addRadio(Air air, double metres) {
         key[1] = (byte) (number * 157);
         key[2] = (byte) (number >> 8);
@@ -211,7 +217,7 @@ public final class SimulatedPeer {
         return start(neighbours, queries, new SyncScopes(new TreeMap<>()));
     }
 
-    /** Likewise, with sync scopes. */
+    /** Opens the database with these sync scopes, subscribes and dials the neighbours. */
     public Process start(List<String> neighbours, List<String> queries, SyncScopes scopes) {
         Process started = new Process();
         process = started;
@@ -232,7 +238,7 @@ public final class SimulatedPeer {
         return started;
     }
 
-    /** The process is gone without a word. */
+    /** Kills the process, without a clean shutdown. */
     public void die(boolean isPowerCut) {
         if (process != null) {
             process.up = false;
@@ -247,20 +253,23 @@ public final class SimulatedPeer {
         disk = isPowerCut ? disk.cutPower() : disk.reopen();
     }
 
-    /** While it is down: the disk is put back to an older state, and the device may be able to tell. */
+    /**
+     * Replaces the disk of a stopped peer with a backup. {@code isNoticed} says whether the next opening can detect
+     * that.
+     */
     public void restore(Disk backup, boolean isNoticed) {
         disk = backup;
         isRestored = true;
         place += isNoticed ? 1 : 0;
     }
 
-    /** Likewise, with the attachment files of the backup. */
+    /** Replaces the disk and the attachment files of a stopped peer with a backup. */
     public void restore(Disk backup, SimulatedBlobs files, boolean isNoticed) {
         restore(backup, isNoticed);
         blobs = files;
     }
 
-    /** What remote peers without a login may read and write here, from their next session on. */
+    /** Sets the permissions of remote peers without a login, from their next session on. */
     public void guard(Permissions permissions) {
         withoutLogin = permissions;
     }
@@ -283,7 +292,7 @@ public final class SimulatedPeer {
         }
     }
 
-    /** The grant with the permissions that the ablation leaves of these. */
+    /** Returns the grant with these permissions, widened by the current ablation. */
     private Grant weakened(Grant given, Permissions permissions) {
         return new Grant(
                 given.userId(),
@@ -294,7 +303,7 @@ public final class SimulatedPeer {
                 given.expiresAtMs());
     }
 
-    /** Whether the disk is another one than before, once. */
+    /** Returns whether the disk was restored since the last call. */
     public boolean takeRestored() {
         boolean was = isRestored;
         isRestored = false;
@@ -329,7 +338,7 @@ public final class SimulatedPeer {
         };
     }
 
-    /** One life of the device. */
+    /** One incarnation of the device's process, from its start to its death. */
     public final class Process implements SimulatedNetwork.Port, Clock, Timers, Randomness {
         private boolean up = true;
         private @Nullable Grant appliedGrant;
@@ -402,7 +411,7 @@ public final class SimulatedPeer {
             parameters.put("DITTO_STALE_PEER_POLICY", stalePeerPolicy);
             parameters.put("DITTO_POWER_PROFILE", powerProfile);
             if (isServer && machine.clockSkewMsMax() == 0) {
-                // Clocks of runs are hours apart, and yet everybody must have everything in the end.
+                // Other runs have clocks that are hours apart, and must still converge, so they keep the default.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
             }
             return new Database(env, new DatabaseConfig(identity, new Parameters(isServer, parameters), config));
@@ -512,7 +521,10 @@ public final class SimulatedPeer {
             return database;
         }
 
-        /** What {@code system:sync_subscriptions} says of a query; empty when it is not there. */
+        /**
+         * Returns the state of a query in {@code system:sync_subscriptions}, or an empty string if the query is not
+         * listed.
+         */
         public String stateOf(String query) {
             String name =
                     SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY).name();
@@ -528,7 +540,7 @@ public final class SimulatedPeer {
             return "";
         }
 
-        /** The size of what lies in scratch, and of the staged changes that are saved in the store. */
+        /** Returns the size of the scratch storage, plus that of the staged changes that are saved in the store. */
         public int stagedBytes() {
             return sizeOf(scratch::snapshot, new byte[0], null)
                     + sizeOf(disk::snapshot, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
@@ -596,7 +608,7 @@ public final class SimulatedPeer {
             });
         }
 
-        /** The work is done at one moment, and the loop hears of it at a later one. */
+        /** Runs the work now, and reports its completion to the loop after a random delay. */
         private void run(Runnable work, Consumer<@Nullable Throwable> done, long usMax) {
             Throwable failure = null;
             try {

@@ -6,7 +6,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/** Stands for signatures where nobody forges any: a hash of the signer's name and the message. */
+/**
+ * A cheap substitute for signatures: a hash of the signer's key and the message. It suffices because no simulated peer
+ * forges one.
+ */
 public record SimulatedSignatures(PeerKey own) implements Signatures {
 
     @Override

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The line along which the {@link Antenna}s of a run move, hear each other and connect. One thread. */
+/** The radio medium of a run: a line along which {@link Antenna}s move, discover each other and connect. One thread. */
 public final class Air {
-    /** The interval of advertisements, and of the checks whether links still reach. */
+    /** The interval of advertisements, and of the checks whether links are still in range. */
     static final long TICK_US = 250_000;
 
     /**
      * @param loss the share of advertisements that are missed, of dials that fail, and of packets that are sent again
-     * @param linksMax for each antenna
-     * @param bytesPerSecond what an antenna sends and receives on all its links together
+     * @param linksMax the number of links that each antenna can have
+     * @param bytesPerSecond the bandwidth of an antenna, for both directions of all its links together
      */
     public record Physics(double rangeMetres, double loss, int linksMax, int bytesPerSecond) {
         public static final Physics BLUETOOTH_LE = new Physics(15, 0.05, 7, 20_000);
@@ -34,7 +34,7 @@ public final class Air {
         time.after(TICK_US, this::tick);
     }
 
-    /** @param address of the device in the network */
+    /** @param address the device's address in the network */
     public Antenna add(String address, double metres) {
         Antenna antenna = new Antenna(this, address, metres);
         antennas.add(antenna);

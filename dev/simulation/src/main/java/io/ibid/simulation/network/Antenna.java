@@ -11,11 +11,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device's radio in the {@link Air}. It outlives the device's processes, and checks their schedulers' promises. One
- * thread.
+ * One device's radio in the {@link Air}. It outlives the device's processes, and asserts that their schedulers never
+ * scan and dial at once. One thread.
  */
 public final class Antenna {
-    /** To connect, read the channel's number and open the channel. */
+    /** The time to connect, read the channel's number and open the channel. */
     private static final long CONNECT_US = 600_000;
 
     private static final long DIAL_TIMEOUT_US = 10_000_000;
@@ -44,13 +44,13 @@ public final class Antenna {
         moveTo(metres);
     }
 
-    /** Serves a new process of the device. */
+    /** Attaches a new process of the device. */
     public void attach(Port process, PeerKey key, ConnectionChooser chooser) {
         driver = new Driver(process, key, chooser);
         setPowered(isPowered);
     }
 
-    /** That of the latest process. */
+    /** Returns the scheduler of the latest process. */
     public RadioScheduler scheduler() {
         return Objects.requireNonNull(driver).scheduler;
     }
@@ -80,7 +80,7 @@ public final class Antenna {
         return metres != goalMetres;
     }
 
-    /** Sent and received, with handshakes and TLS, but without retransmissions. */
+    /** Returns the bytes sent and received, including handshakes and TLS, but without retransmissions. */
     public long carriedBytes() {
         return carriedBytes;
     }
@@ -152,7 +152,7 @@ public final class Antenna {
             return scan == Scan.CONTINUOUS || (scan == Scan.LOW_POWER && tick % WINDOW_DISTANCE_TICKS < WINDOW_TICKS);
         }
 
-        /** Takes the airtime for a packet, and returns its end. */
+        /** Reserves the airtime for a packet, and returns the time at which it ends. */
         long reserve(int bytes, int attempts) {
             carriedBytes += bytes;
             busyUntilUs = Math.max(busyUntilUs, air.time.nowUs())

@@ -18,7 +18,10 @@ final class RadioLink {
 
     private static final long SUPERVISION_TIMEOUT_US = 5_000_000;
 
-    /** The challenge and a full TLS handshake. The listener begins, and the two alternate. */
+    /**
+     * The sizes of the challenge and of the flights of a full TLS handshake. The listener sends first, and the two ends
+     * alternate.
+     */
     private static final List<Integer> HANDSHAKE_BYTES = List.of(16, 500, 2_000, 1_500);
 
     final Antenna.Driver dialler;
@@ -63,7 +66,7 @@ final class RadioLink {
         onLost = next;
     }
 
-    /** One end is gone. The other learns of it as if it were out of range. */
+    /** Closes one end. The other end notices only after the timeout, as if it were out of range. */
     void close() {
         isOpen = false;
     }
@@ -78,7 +81,7 @@ final class RadioLink {
         }
     }
 
-    /** Frees the link's place at both antennas. */
+    /** Frees the link's slot at both antennas. */
     void release() {
         close();
         air.links.remove(this);
@@ -89,10 +92,12 @@ final class RadioLink {
         onLost.run();
     }
 
-    /** @param endOffset where it ends in the bytes of its direction */
+    /** @param endOffset the offset in its direction's byte stream at which the message ends */
     private record Message(long endOffset, Runnable onArrival) {}
 
-    /** Has one packet in the air at a time, so the links of an antenna take turns. */
+    /**
+     * One direction of the link. It has one packet in the air at a time, so the links of an antenna share the airtime.
+     */
     final class Direction {
         private final Queue<Message> messages = new ArrayDeque<>();
         private long writtenBytes;

@@ -3,8 +3,8 @@ package io.ibid.simulation.network;
 import io.ibid.core.env.LinkProfile;
 
 /**
- * A further way to a process, with an address, a speed and a profile of its own. Its connections accept every frame at
- * once, as a socket with large buffers does, so a sender cannot tell from its queue how slow they are. One thread.
+ * An additional path to a process, with its own address, speed and profile. Its connections accept every frame at once,
+ * as a socket with large buffers does, so a sender cannot tell from its queue how slow they are. One thread.
  */
 public final class Route {
     final String address;
@@ -30,12 +30,15 @@ public final class Route {
         return address;
     }
 
-    /** What was sent in both directions. */
+    /** Returns the bytes that were sent in both directions. */
     public long bytes() {
         return bytes;
     }
 
-    /** While it is down, dials fail, and connections fall silent for good without telling either end. */
+    /**
+     * Sets whether the route is up. While it is down, dials fail, and its connections fall silent permanently without
+     * notifying either end.
+     */
     public void setUp(boolean isUp) {
         this.isUp = isUp;
     }

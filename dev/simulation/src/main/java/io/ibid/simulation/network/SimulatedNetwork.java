@@ -22,10 +22,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections between the processes of a run. Each delivers frames whole, once and in order, as TCP does, and shows the
- * bytes of a slow frame as they arrive; what can go wrong is that it takes long, that a connection is reset at any
- * moment with what is in flight, and that a part of the network cannot reach another for a while: then frames wait,
- * dials fail, and only time tells the ends. One thread.
+ * The connections between the processes of a run. Like TCP, each connection delivers frames whole, once and in order,
+ * and it reports the bytes of a slow frame as they arrive. A connection may be slow, or be reset at any moment, which
+ * loses the frames in flight. During a partition, frames wait, dials fail, and the ends notice only by their timeouts.
+ * One thread.
  */
 public final class SimulatedNetwork {
     private static final int FRAME_HEADER_BYTES = 4;
@@ -46,7 +46,7 @@ public final class SimulatedNetwork {
 
     private Arrivals arrivals = (end, channel, bytes) -> {};
 
-    /** Learns the receiving end, the channel and the size of each frame, once it has been handled. */
+    /** Receives the receiving end, the channel and the size of each frame, after the frame has been handled. */
     public interface Arrivals {
         void arrived(Connection end, int channel, int bytes);
     }
@@ -56,38 +56,38 @@ public final class SimulatedNetwork {
         void sent(String from, String to, byte[] frame);
     }
 
-    /** One end of a connection, for those who break it. */
+    /** One end of a connection, through which faults can break it. */
     public interface Connection {
         String from();
 
         String to();
 
-        /** Both ends are gone, and frames in flight are lost. */
+        /** Closes both ends. Frames in flight are lost. */
         void reset();
 
-        /** This end is gone and the other is not told: only silence tells it. */
+        /** Closes this end without notifying the other, which leaves a half-open connection. */
         void forget();
     }
 
     /** A process that can be dialled. */
     public interface Port {
-        /** Whether it runs. */
+        /** Whether the process is running. */
         boolean isUp();
 
         Link.Handler accepted(Link link);
 
-        /** What it shows in HELLO; empty for no login. */
+        /** Returns the credential that the process sends in HELLO, which is empty without a login. */
         default byte[] credential() {
             return new byte[0];
         }
 
-        /** The grant of a remote peer that shows this credential. */
+        /** Returns the grant of a remote peer that presents this credential. */
         default Grant authenticate(boolean claimsServer, byte[] credential) {
             return Grant.unrestricted(claimsServer);
         }
     }
 
-    /** @param bytesPerSecond what one direction of a connection carries; frames queue for it */
+    /** @param bytesPerSecond the bandwidth of one direction of a connection. Frames queue for it */
     public SimulatedNetwork(VirtualTime time, SplittableRandom random, long latencyUsMax, long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
         this.time = time;
@@ -105,7 +105,7 @@ public final class SimulatedNetwork {
         return route;
     }
 
-    /** Frames that are sent over the route from now on wait this long behind those before them. */
+    /** Delays the route's next frames by this long, in addition to the frames that are already queued. */
     public void stall(Route route, long ms) {
         for (End end : ends) {
             if (route.equals(end.route)) {
@@ -127,7 +127,9 @@ public final class SimulatedNetwork {
         };
     }
 
-    /** Each end of a new connection gets a listener of its own for what it sends. */
+    /**
+     * Sets the factory of listeners. Each end of a new connection gets its own listener for the frames that it sends.
+     */
     public void listen(Function<Connection, Consumer<byte[]>> ofEach) {
         listeners = ofEach;
     }
@@ -147,7 +149,7 @@ public final class SimulatedNetwork {
         return checksum.getValue();
     }
 
-    /** The network as one process sees it. */
+    /** Returns the network interface of one process. */
     public Links links(String from, Port process) {
         return (dialled, dialler) -> time.after(latencyUs(), () -> {
             Route route = routes.get(dialled);
@@ -194,18 +196,18 @@ public final class SimulatedNetwork {
     }
 
     private long latencyUs() {
-        // Mostly quick, sometimes as slow as it gets.
+        // Most frames are fast, and some take up to the maximum.
         return 50 + (random.nextInt(8) == 0 ? random.nextLong(latencyUsMax) : random.nextLong(latencyUsMax / 10 + 1));
     }
 
-    // ---- what goes wrong
+    // ---- faults
 
-    /** Nothing of the one reaches the other until {@link #heal}; what the other says still arrives. */
+    /** Blocks the frames in one direction until {@link #heal}. Frames in the other direction still arrive. */
     public void cut(String from, String to) {
         cut.add(way(from, to));
     }
 
-    /** Both ways. */
+    /** Ends the cuts between two peers, in both directions. */
     public void heal(String a, String b) {
         cut.remove(way(a, b));
         cut.remove(way(b, a));
@@ -240,7 +242,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** One end of a connection is gone and the other is not told: only silence tells it. */
+    /** Closes one end of a random connection without notifying the other end. */
     public void forgetOne() {
         if (!ends.isEmpty()) {
             ends.get(random.nextInt(ends.size())).forget();
@@ -248,10 +250,9 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * A process is gone.
+     * Ends the connections of a process that has died.
      *
-     * @param isTold whether the other ends of its connections learn of it, as when only the process died and not the
-     *     device
+     * @param isTold whether the other ends are notified, as when only the process has died and not the device
      */
     public void died(String address, boolean isTold) {
         for (End end : List.copyOf(ends)) {
@@ -265,7 +266,10 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** The process has logged in again. As a transport does, hands its new credential to the sessions of its links. */
+    /**
+     * Passes the new credential of a process that has logged in again to the sessions of its links, as a transport
+     * does.
+     */
     public void renewed(String address) {
         for (End end : List.copyOf(ends)) {
             if (end.local.equals(address) && end.handler != null && !end.closing) {
@@ -389,7 +393,7 @@ public final class SimulatedNetwork {
             }
         }
 
-        /** Delivers what has arrived, unless the network is cut. */
+        /** Delivers the frames that have arrived, unless the network is cut. */
         private void flow() {
             while (open && !held.isEmpty() && !isCut(remote, local)) {
                 byte[] frame = held.removeFirst();

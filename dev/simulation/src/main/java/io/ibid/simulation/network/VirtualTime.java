@@ -3,8 +3,8 @@ package io.ibid.simulation.network;
 import java.util.PriorityQueue;
 
 /**
- * The one queue that everything in a simulated run happens in: by time, and at one time in the order in which it was
- * planned. Time passes only by taking the next event, so a minute costs nothing in which nothing happens. One thread.
+ * The event queue of a run. Events run in the order of their times, and at equal times in the order in which they were
+ * scheduled. Time advances only from one event to the next, so idle time costs nothing. One thread.
  */
 public final class VirtualTime {
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
@@ -24,7 +24,7 @@ public final class VirtualTime {
         return nowUs;
     }
 
-    /** Events that have happened. */
+    /** Returns the number of events that have run. */
     public long done() {
         return done;
     }
@@ -37,7 +37,7 @@ public final class VirtualTime {
         queue.add(new Event(nowUs + delayUs, planned, task));
     }
 
-    /** Lets everything happen that is planned up to this moment, and moves to it. */
+    /** Runs all events that are scheduled up to this time, and advances the clock to it. */
     public void runUntil(long untilUs) {
         for (Event next = queue.peek(); next != null && next.atUs() <= untilUs; next = queue.peek()) {
             step();
@@ -45,7 +45,7 @@ public final class VirtualTime {
         nowUs = Math.max(nowUs, untilUs);
     }
 
-    /** Lets the next event happen. An event may call this to wait for later ones. */
+    /** Runs the next event. An event may call this to wait for later ones. */
     public void step() {
         Event next = queue.remove();
         nowUs = next.atUs();

@@ -20,9 +20,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps anti-entropy from hiding a loss. It removes the {@linkplain Oracle#overdue overdue} documents from each WANT of
- * an anti-entropy round, so I4 finds them missing unless the protocol brings them by itself. Copies that no query
- * selects, and changes in flight, pass. One process.
+ * Keeps anti-entropy from hiding a lost change. It removes the {@linkplain Oracle#overdue overdue} documents from each
+ * WANT of an anti-entropy round, so I4 finds them missing unless the regular protocol delivers them. Copies that no
+ * query selects, and changes in flight, stay in the WANT. Each process has its own filter.
  */
 public final class AntiEntropyFilter implements Interceptor {
 
@@ -36,8 +36,8 @@ public final class AntiEntropyFilter implements Interceptor {
         private Message.@Nullable Hello remote;
 
         /**
-         * The queries that RESUME_OK has started from nothing, by lane, until its CUT. To reconcile any other one is
-         * anti-entropy.
+         * By lane: the queries whose backfill RESUME_OK has started, until the lane's CUT. A reconciliation of any
+         * other query is anti-entropy.
          */
         private final Map<Integer, List<Long>> backfills = new TreeMap<>();
 
@@ -93,7 +93,10 @@ public final class AntiEntropyFilter implements Interceptor {
         return message;
     }
 
-    /** The key of the hash depends on who has dialed, so this takes the hashes under both keys. */
+    /**
+     * Returns the hashes of the overdue documents. The key of the hash depends on which peer has dialled, so both keys
+     * are used.
+     */
     private Set<Long> overdueHashes(Message.Hello own, Message.Hello remote) {
         List<ItemHash> hashes =
                 List.of(new ItemHash(own.nonce(), remote.nonce()), new ItemHash(remote.nonce(), own.nonce()));

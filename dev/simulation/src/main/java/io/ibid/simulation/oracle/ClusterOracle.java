@@ -21,13 +21,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** What is looked at in several peers at once: after every start, and when all have become quiet. */
+/** Checks the invariants that involve several peers: after every start, and when all peers have become idle. */
 public final class ClusterOracle {
     /**
      * The facts about a run that decide which invariants apply.
      *
      * @param absent the peers that never start
-     * @param isScripted whether a scenario, rather than chance, decides what happens
+     * @param isScripted whether the run follows a scenario, rather than random actions
      */
     public record Conditions(
             Population population,
@@ -47,7 +47,10 @@ public final class ClusterOracle {
         this.peers = peers;
     }
 
-    /** Where a token says to stand, the data must stand; what others believe to be here must be here. */
+    /**
+     * Checks I6 and I9: the peer must have all data that its resume tokens claim, and all data that it has acknowledged
+     * to other peers.
+     */
     public void tokensHold(SimulatedPeer peer, Published state) {
         for (SimulatedPeer other : peers) {
             SimulatedPeer.Process process = other.process();
@@ -59,7 +62,10 @@ public final class ClusterOracle {
         }
     }
 
-    /** For each query that it calls complete, however lately that was subscribed to. */
+    /**
+     * Checks I6 for the token of one sender, and for each query that the token lists as complete, even a recent
+     * subscription.
+     */
     public void tokenHolds(int peer, Published state, StoreId sender) {
         Token stored = state.token(sender);
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
@@ -70,13 +76,13 @@ public final class ClusterOracle {
         }
     }
 
-    /** The peer has opened its store. */
+    /** Records that the peer has opened its store. */
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
         oracle.stores().forEach(sender -> supplied(peer, state, sender));
     }
 
-    /** Notes for which of its subscriptions the peer shows something of the sender's. */
+    /** Records the subscriptions for which the peer has a complete or partial backfill from the sender. */
     public void supplied(int peer, Published state, StoreId sender) {
         Token stored = state.token(sender);
         if (stored != null && conditions.changesSubscriptions()) {
@@ -90,7 +96,7 @@ public final class ClusterOracle {
         }
     }
 
-    /** What a process believes that a peer has, as users read it. */
+    /** Returns the process's synced commit id for a remote peer, as an application reads it. */
     public static long acknowledged(SimulatedPeer.Process process, SimulatedPeer peer) {
         for (Value.Struct row :
                 process.database().sync().systemCollections().getFirst().rows()) {
@@ -103,7 +109,7 @@ public final class ClusterOracle {
         return 0;
     }
 
-    /** Nothing happens any more: everything that was guaranteed for the end must be so. */
+    /** Checks the invariants that must hold once the run is idle. */
     public void settled(List<String> collections) {
         for (SimulatedPeer peer : peers) {
             if (conditions.absent().contains(peer.number())) {
@@ -140,7 +146,10 @@ public final class ClusterOracle {
         }
     }
 
-    /** Devices with radios choose their links. Those must join them all, and are checked like configured ones. */
+    /**
+     * Checks that the links which devices with radios have chosen connect them all, and checks each link like a
+     * configured one.
+     */
     public void radiosFormOneMesh() {
         Map<PeerKey, SimulatedPeer> devices = new TreeMap<>();
         peers.stream().filter(SimulatedPeer::hasRadio).forEach(peer -> devices.put(peer.peerKey(), peer));
@@ -178,7 +187,10 @@ public final class ClusterOracle {
                 && oracle.guarantees().isAllInOrder();
     }
 
-    /** Documents that came after something that depends on them, as far as the sessions of the process have noticed. */
+    /**
+     * Returns the number of causal gaps that the process's sessions have counted: documents that arrived after a change
+     * that depends on them.
+     */
     public static long gaps(SimulatedPeer.Process process) {
         long gaps = 0;
         for (SystemCollection collection : process.database().sync().systemCollections()) {
@@ -198,8 +210,8 @@ public final class ClusterOracle {
     }
 
     /**
-     * Whether the process lists a document that the receiver refuses. Only a document that some peer may not write may
-     * be listed.
+     * Returns whether the process lists a document that the receiver rejects. It fails if a listed document is one that
+     * every peer may write.
      */
     private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
         boolean isRefusing = false;

@@ -26,7 +26,7 @@ final class EvictedWrites {
     /** By document and peer: all events that the peer has ever shown. */
     private final Map<DocumentKey, TreeMap<Integer, VersionVector>> everShown = new TreeMap<>();
 
-    /** Peers whose folder was put back, and so lost writes for another reason. */
+    /** The peers that were restored from a backup, and so may have lost writes for another reason. */
     private final BitSet restored = new BitSet();
 
     EvictedWrites(Guarantees guarantees, DestroyedWrites destroyed, Shares shares) {
@@ -52,20 +52,22 @@ final class EvictedWrites {
     }
 
     /**
-     * Checks a device when the run has become quiet.
+     * Checks a device once the run is idle.
      *
-     * @param hasServer whether it is connected to a server, which must have released all its retained copies
+     * @param hasServer whether the device is connected to a server, and so must have released all its retained copies
      */
     void requireKept(int device, Published state, boolean hasServer, Function<DocumentKey, List<Written>> writes) {
         for (Map.Entry<DocumentKey, Long> eviction :
                 evictedByPeer.getOrDefault(device, new TreeMap<>()).entrySet()) {
             DocumentKey key = eviction.getKey();
-            boolean isScoped = guarantees.restrictions().isScopedSince(device, key.collection(), eviction.getValue());
-            if (!shares.count("I15", !restored.get(device) && !isScoped && guarantees.isUnhindered(key))) {
+            boolean wasLocal = guarantees.restrictions().wasLocalSince(device, key.collection(), eviction.getValue());
+            if (!shares.count("I15", !restored.get(device) && !wasLocal && guarantees.isUnhindered(key))) {
                 continue;
             }
             Record copy = state.retained().get(key);
-            if (copy != null && hasServer) {
+            if (copy != null
+                    && hasServer
+                    && guarantees.scopes(device).of(key.collection()).admits(true)) {
                 throw new Violation(
                         "I15", "peer " + device + " is connected to a server and still retains " + Oracle.name(key));
             }

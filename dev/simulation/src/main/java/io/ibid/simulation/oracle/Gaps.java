@@ -8,9 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The documents that one peer may lack because of an eviction or a restore. Its own gap lasts until the document is
- * back. A peer also inherits a gap from a sender that lacks or withholds a document, and passes on changes that depend
- * on it. That excuses the peer from causal order until the document arrives, but from nothing else.
+ * The documents that one peer may lack because of an eviction, a restore or damage. The peer's own gap lasts until the
+ * document is back. The peer also inherits a gap from a sender that lacks or withholds a document, but sends changes
+ * that depend on it. An inherited gap exempts the peer from causal order until the document arrives, but from no other
+ * invariant.
  */
 final class Gaps {
     private static final long OPEN = Long.MAX_VALUE;
@@ -30,7 +31,7 @@ final class Gaps {
         closedAt.put(key, OPEN);
     }
 
-    /** Closes the gap if the document is back, with all that the peer's other documents need of it. */
+    /** Closes the gap if the document is back, with all events that the peer's other documents depend on. */
     void closeIfBack(DocumentKey key, VersionVector has, VersionVector needs, long commit) {
         lost.computeIfPresent(key, (same, had) -> had.isAtMost(has) ? null : had);
         if (isOpen(key) && !isLost(key) && needs.isAtMost(has)) {

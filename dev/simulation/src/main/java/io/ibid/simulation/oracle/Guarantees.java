@@ -26,16 +26,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is guaranteed to whom, computed from what the run has done. Of a database it believes only which subscriptions
- * it calls complete.
+ * Computes which guarantees apply to which peer and document, from the actions of the run. It trusts a database only
+ * about which subscriptions are complete.
  *
- * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has
- * wanted them from the beginning too, or the peers form a tree in which nobody wants or writes what the peer above does
- * not want. Everywhere else only agreement in the end is guaranteed, between neighbours.
+ * <p>Causal order is guaranteed for the documents that a peer has subscribed to from the start, in two kinds of
+ * network. Either all other peers have subscribed to those documents from the start too, or the peers form a tree in
+ * which no peer subscribes to or writes a document that its parent does not subscribe to. Otherwise only eventual
+ * convergence between neighbours is guaranteed.
  *
  * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and
- * {@link Restrictions}. A first backfill may be overtaken by a subscription that is made while it runs: then it counts
- * as the later one.
+ * {@link Restrictions}. A subscription that is added during a first backfill may overtake that backfill, which then
+ * counts as a later subscription.
  */
 public final class Guarantees {
     private final Population population;
@@ -43,7 +44,7 @@ public final class Guarantees {
     private final List<TreeSet<SimulatedQuery>> always = new ArrayList<>();
     private final List<TreeSet<SimulatedQuery>> subscribed = new ArrayList<>();
     private final List<SyncScopes> scopes = new ArrayList<>();
-    /** By peer: its users so far, the present one last. */
+    /** By peer: its users so far. The last one is the current user. */
     private final Map<Integer, List<User>> users = new TreeMap<>();
 
     private boolean hasGoneBack;
@@ -63,10 +64,7 @@ public final class Guarantees {
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
 
-    /**
-     * Peers that have had their first subscriptions completed by some sender, and those that subscribed to more before
-     * that.
-     */
+    /** The peers for which some sender has completed the initial subscriptions. */
     private final BitSet settled = new BitSet();
 
     private final BitSet hasty = new BitSet();
@@ -83,20 +81,20 @@ public final class Guarantees {
     }
 
     /**
-     * Backfills are shown before they have ended in this run: order is guaranteed only for what a peer tells its users
-     * to be complete.
+     * Declares that the run uses progressive initial sync. Causal order is then guaranteed only for the subscriptions
+     * that a peer reports as complete.
      *
-     * @param saysIt whether it says so of a subscription now
+     * @param saysIt whether a peer currently reports a subscription as complete
      */
     public void believe(BiPredicate<Integer, SimulatedQuery> saysIt) {
         isComplete = saysIt;
     }
 
-    // ---- what happens
+    // ---- actions of the run
 
     /**
-     * The subscription is complete, and must stay in order even if the peer now meets a sender that has to complete it
-     * first.
+     * Records that the subscription is complete. It must stay in causal order, even if the peer now meets a sender that
+     * has yet to backfill it.
      */
     public void completed(int peer, SimulatedQuery query) {
         completed.add(peer + " " + query);
@@ -113,7 +111,7 @@ public final class Guarantees {
         }
     }
 
-    /** The peer shows what one sender has of some subscriptions, completely or in part. */
+    /** Records that the peer has complete or partial backfills of some subscriptions from one sender. */
     void supplied(int peer, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
@@ -142,7 +140,7 @@ public final class Guarantees {
         restrictions.setRights(peer, user.rights());
     }
 
-    /** The peer's present user, or the last one after a logout. */
+    /** Returns the peer's current user, or the last one after a logout. */
     public User user(int peer) {
         return users.containsKey(peer) ? users.get(peer).getLast() : User.NOBODY;
     }
@@ -163,7 +161,7 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the peer's database may remove the document from view by itself, for another user or for narrower rights.
+     * Whether the peer's database may hide the document on its own, after a change of user or a narrowing of rights.
      */
     boolean mayHide(int peer, DocumentKey key) {
         return hasEverLacked(peer, rights -> rights.mayRead(key))
@@ -171,14 +169,14 @@ public final class Guarantees {
                         && users.get(peer).stream().map(User::name).distinct().count() > 1);
     }
 
-    /** Some peer has lost a version, by an eviction or a restore. */
+    /** Records that some peer has lost a version, by an eviction, a restore or damage. */
     void wentBack() {
         hasGoneBack = true;
     }
 
     /**
-     * The peer has written a document. Who did not hold it, or only a version that its queries did not select, does not
-     * know what others hold.
+     * Records a local write. A writer that lacked the document, or held a version that its queries did not select, may
+     * be behind its sender. So causal order is not checked for it.
      */
     void written(int peer, DocumentKey key, @Nullable Record before, Delta delta) {
         if (before == null || !isSelected(always.get(peer), before)) {
@@ -190,7 +188,10 @@ public final class Guarantees {
         }
     }
 
-    /** The peer's folder was replaced. Only the tokens in that folder tell whether its first backfill has ended. */
+    /**
+     * Records that the peer's folder was replaced. Only the resume tokens in that folder show whether its first
+     * backfill has ended.
+     */
     public void restored(int peer) {
         settled.clear(peer);
     }
@@ -200,8 +201,8 @@ public final class Guarantees {
     }
 
     /**
-     * A sender that has lost the document with a restore does not know that it once sent it, when a version comes that
-     * no query selects.
+     * Returns whether the sender has lost the document with a restore. It then no longer knows that it once sent the
+     * document, and does not send a later version that no query selects.
      */
     private boolean wasRolledBack(int sender, DocumentKey key) {
         return rolledBack.containsKey(sender) && rolledBack.get(sender).contains(key);
@@ -211,7 +212,7 @@ public final class Guarantees {
         deleted.add(key);
     }
 
-    /** So much time goes by that nobody has to remember the deletions until now. */
+    /** Records that so much time passes that peers may purge the tombstones of all deletions so far. */
     public void outlived() {
         outlived.addAll(deleted);
         deleted.clear();
@@ -222,7 +223,7 @@ public final class Guarantees {
         return outlived.contains(key);
     }
 
-    /** A peer lets nobody read the document, nor write it. */
+    /** Records that a scenario's permissions keep peers from reading or writing the document. */
     public void locked(DocumentKey key) {
         locked.add(key);
     }
@@ -231,18 +232,18 @@ public final class Guarantees {
         return locked.contains(key);
     }
 
-    /** The document has lost the field that tells its tenant, and no tombstone tells it either. */
+    /** Records that the document has lost its tenant field, and that no tombstone's hint has the tenant either. */
     void untraced(DocumentKey key) {
         untraced.add(key);
         wantedByAll.remove(key);
     }
 
-    /** A clock was set. Who writes with a wrong clock does not write in the order of times any more. */
+    /** Records that a clock has jumped. Timestamps then no longer follow the order of the writes. */
     public void timeJumped() {
         isTimeKept = false;
     }
 
-    /** Whether nobody may ever show anything without what it depends on. */
+    /** Whether causal order is guaranteed for all documents at all peers. */
     boolean isAllInOrder() {
         boolean isEqual = always.stream()
                 .allMatch(queries ->
@@ -260,7 +261,7 @@ public final class Guarantees {
                 && always.equals(population.queries());
     }
 
-    // ---- what is wanted now
+    // ---- current subscriptions and scopes
 
     public SortedSet<SimulatedQuery> subscribed(int peer) {
         return subscribed.get(peer);
@@ -270,13 +271,13 @@ public final class Guarantees {
         return scopes.get(peer);
     }
 
-    // ---- what is guaranteed
+    // ---- guarantees
 
     Restrictions restrictions() {
         return restrictions;
     }
 
-    /** The peer's present subscriptions that a resume token names. */
+    /** Returns the peer's current subscriptions that a resume token names. */
     SortedSet<SimulatedQuery> queriesAmong(int peer, Set<QueryKey> among) {
         SortedSet<SimulatedQuery> queries = new TreeSet<>(subscribed(peer));
         if (!among.contains(QueryKey.EVERYTHING)) {
@@ -287,8 +288,8 @@ public final class Guarantees {
     }
 
     /**
-     * Whether a scope or a login may have kept the document out of the sender's units up to this token. What a
-     * restriction has withheld follows in a backfill, so the token counts only for the subscriptions that it calls
+     * Returns whether a scope or a login may have kept the document out of the sender's units up to this token.
+     * Withheld documents follow in a backfill, so the token counts only for the subscriptions that it lists as
      * complete.
      */
     boolean mayBeWithheld(int sender, int receiver, DocumentKey key, ResumeToken token) {
@@ -327,9 +328,10 @@ public final class Guarantees {
     }
 
     /**
-     * Whether a resume token or an acknowledgement for these subscriptions covers the sender's version of the document.
+     * Returns whether a resume token or an acknowledgement for these subscriptions covers the sender's version of the
+     * document.
      *
-     * @param kind that of the sender's version
+     * @param kind the {@code kind} field of the sender's version
      * @param own the receiver's version
      */
     boolean isPromised(
@@ -352,8 +354,8 @@ public final class Guarantees {
     }
 
     /**
-     * A sender that has not seen the receiver's own write cannot know that the receiver holds the document, or that a
-     * query selects it.
+     * Returns false if the receiver selects the document only by its own write. A sender that has not seen that write
+     * cannot know that the receiver holds the document, or that a query selects it.
      */
     private boolean isKnownToSender(int receiver, Record own) {
         String held = receiver + " " + own.key();
@@ -362,7 +364,7 @@ public final class Guarantees {
                         held + " " + SimulatedQuery.kindOf(own.document().slots()));
     }
 
-    /** Whether no scenario has locked the document, and nobody may have purged its tombstone. */
+    /** Whether no scenario has locked the document, and no peer may have purged its tombstone. */
     boolean isUnhindered(DocumentKey key) {
         return !locked.contains(key) && !outlived.contains(key);
     }
@@ -371,7 +373,10 @@ public final class Guarantees {
         return overtaken.stream().anyMatch(query -> query.collection().equals(key.collection()));
     }
 
-    /** Whether the peer never shows anything without what of this document that depends on. */
+    /**
+     * Returns whether causal order is guaranteed: the peer must have each event of this document on which its visible
+     * changes depend.
+     */
     boolean isInOrder(int peer, DocumentKey key) {
         return isUnhindered(key)
                 && isIn(always.get(peer), key)
@@ -380,7 +385,7 @@ public final class Guarantees {
                 && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
     }
 
-    /** Whether everybody who wants something of the document gets all of it, and so can pass it on. */
+    /** Whether every peer that subscribes to the document receives all its versions, and so can forward them. */
     private boolean isPassedOn(DocumentKey key) {
         return always.stream()
                 .allMatch(queries -> queries.stream().noneMatch(query -> query.covers(key)) || isIn(queries, key));
@@ -391,9 +396,10 @@ public final class Guarantees {
     }
 
     /**
-     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only
-     * one sender, which takes the whole collection. Not while the kind is of the peer's own choice: until the sender
-     * hears of it, the document may have left the query there.
+     * Like {@link #isInOrder}, for a document that the peer selects by its {@code kind} field and did not create
+     * itself. Such a peer has only one sender, which subscribes to the whole collection. The guarantee does not apply
+     * while the peer itself has set the kind, because the document may have left the query at the sender before that
+     * write arrives there.
      */
     boolean isInOrderWhileSelected(int peer, Record record) {
         DocumentKey key = record.key();
@@ -406,8 +412,8 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the receiver's subscriptions select the document now. By kind, the receiver's own version decides if
-     * there is one: a document that no longer matches there is left as it is.
+     * Returns whether the receiver's subscriptions select the document now. For a query by kind, the receiver's own
+     * version decides if there is one, because a document that no longer matches there gets no further updates.
      */
     boolean wants(int receiver, Record has, @Nullable Record gets) {
         return isSelectedByTenant(receiver, has) || isSelected(subscribed(receiver), gets == null ? has : gets);
@@ -419,9 +425,9 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the receiver must end with the sender's version of a document that it {@link #wants}. A receiver whose
-     * scope or login withholds its own writes may select a document by the kind that one of them has set, which no
-     * sender knows.
+     * Returns whether the receiver must end with the sender's version of a document that it {@link #wants}. That is not
+     * required if the receiver selects the document by a kind that it has written, and its scope or login withholds
+     * that write from the sender.
      */
     boolean isOwed(int sender, int receiver, Record has) {
         DocumentKey key = has.key();

@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into every frame for what its sender must not send to its receiver. Values carry marks that occur nowhere else;
- * a mark that comes to a peer while a scope keeps its collection from a remote peer must not be in any frame to that
- * remote peer, until the scope opens. One thread.
+ * Checks I10: no frame contains data that the sender's sync scope keeps from the receiver. Values carry unique markers.
+ * A marker that reaches a peer while a scope keeps its collection from a remote peer must not appear in any frame to
+ * that remote peer, until the scope opens. One thread.
  */
 public final class LeakOracle {
     private static final byte[] MARK = "secret-".getBytes(StandardCharsets.US_ASCII);
@@ -29,7 +29,7 @@ public final class LeakOracle {
     private final Guarantees guarantees;
     private final int peers;
     private final List<SortedSet<Long>> known = new ArrayList<>();
-    /** By sender, receiver and collection. */
+    /** The markers that must not be sent, by sender, receiver and collection. */
     private final TreeMap<String, TreeMap<String, TreeSet<Long>>> forbidden = new TreeMap<>();
 
     private long planted;
@@ -43,20 +43,20 @@ public final class LeakOracle {
         }
     }
 
-    /** A string that occurs nowhere else. */
+    /** Returns a new unique marker. */
     public Value plant() {
         planted++;
         return Value.of("secret-" + planted + ".");
     }
 
-    /** A commit was published. */
+    /** Records the markers in a published commit. */
     public void published(int peer, Commit commit) {
         for (Touch touch : commit.touched()) {
             learn(peer, commit.after().record(touch.key()));
         }
     }
 
-    /** A crash may have left commits that were never published. */
+    /** Records the markers in a store that has just opened. A crash may have left commits that were never published. */
     public void started(int peer, Published state) {
         try (ChangeScan scan = state.changes(null, 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
@@ -84,7 +84,7 @@ public final class LeakOracle {
         }
     }
 
-    /** The scopes of a peer have changed: what is open now may be sent. */
+    /** Records that a peer's scopes have changed, so that the markers of collections that are now open may be sent. */
     public void restricted(int peer) {
         for (int other = 0; other < peers; other++) {
             int receiver = other;
@@ -95,7 +95,10 @@ public final class LeakOracle {
         }
     }
 
-    /** Sees a frame. What is wrong with it is told at the next look, out of the way of whoever sends it. */
+    /**
+     * Searches a frame for forbidden markers. A leak is reported by the next {@link #check}, so that no exception
+     * passes through the sender's code.
+     */
     public void sent(int from, int to, byte[] frame) {
         TreeMap<String, TreeSet<Long>> kept = forbidden.get(way(from, to));
         if (kept == null || kept.isEmpty()) {
@@ -121,8 +124,8 @@ public final class LeakOracle {
     }
 
     /**
-     * The number that begins here; 0, which no secret has, when the chunk ends before it does: more digits may be in
-     * the next one.
+     * Parses the marker's number at this offset. Returns 0, which no marker has, if the chunk ends first, since the
+     * next chunk may have more digits.
      */
     private static long number(byte[] frame, int from) {
         long number = 0;
@@ -133,7 +136,7 @@ public final class LeakOracle {
         return at < frame.length && frame[at] == '.' ? number : 0;
     }
 
-    /** Nothing has leaked so far. */
+    /** Throws if a marker has leaked. */
     public void check() {
         if (leak != null) {
             throw leak;

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all frames of a run and keeps which kinds of messages there were. One thread. */
+/** Decodes all frames of a run, and records which kinds of messages occurred. One thread. */
 public final class MessageLog {
     /**
      * The messages and RESET reasons that a range of seeds should reach. Those about set-aside documents are left to
@@ -43,7 +43,7 @@ public final class MessageLog {
     private final TreeSet<String> labels = new TreeSet<>();
     private @Nullable String accusation;
 
-    /** Reads the frames of one end of a connection, and hands on their messages. */
+    /** Returns a reader for the frames of one end of a connection, which passes their messages to the consumer. */
     public Consumer<byte[]> reader(Consumer<Message> heard) {
         FrameReader reader = new FrameReader();
         return frame -> {
@@ -60,7 +60,10 @@ public final class MessageLog {
         };
     }
 
-    /** For runs in which all are honest. The next session fixes the harm, so nothing else would tell. */
+    /**
+     * Checks I12 for runs without a hostile peer. No other oracle would notice a false accusation, because the next
+     * session repairs its effects.
+     */
     public void requireNobodyAccused() {
         if (accusation != null) {
             throw new Violation("I12", "an honest peer was cut off: " + accusation);

@@ -23,8 +23,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * An observer in one process: whatever it is shown is what the database held at some published commit, each time at a
- * later one, and in the end at the last. One thread.
+ * Checks I-OBS for one observer in one process. Each result must be the database's content at a published commit, the
+ * commits must not go back, and the last result must be current. One thread.
  */
 public final class ObserverOracle {
     private static final long MEMORY_BYTES = 1 << 26;
@@ -77,7 +77,7 @@ public final class ObserverOracle {
         return process != null && process.database() == database;
     }
 
-    /** A peer has published a commit. */
+    /** Records the expected rows after a peer has published a commit. */
     public void publishedBy(SimulatedPeer publisher, Commit commit) {
         if (publisher == peer && isUp() && commit.collections().contains(collection)) {
             rowsByCommit.put(commit.id(), rows(commit.after()));
@@ -129,7 +129,7 @@ public final class ObserverOracle {
         query.ready();
     }
 
-    /** Nothing happens any more, and everything was shown. */
+    /** Checks that the observer has received the newest result, once the run is idle. */
     public void settled() {
         if (isUp() && !shown.equals(rowsByCommit.lastEntry().getValue())) {
             throw new Violation(

@@ -41,10 +41,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows what every transaction wrote and what its writer had seen, and checks after every commit what readers can see
- * there. It believes nothing that the engine says about itself: it looks at the version vectors of the documents alone.
+ * The main oracle. It records what each transaction wrote and what its author had seen, and checks the visible state
+ * after every commit. It trusts no status that the engine reports, and reads only the documents and their version
+ * vectors.
  *
- * <p>What may be expected of whom is for {@link Guarantees} to say.
+ * <p>{@link Guarantees} decides which invariants apply to which peer and document.
  */
 public final class Oracle {
 
@@ -62,7 +63,7 @@ public final class Oracle {
     private final TreeMap<DocumentKey, List<Written>> byDocument = new TreeMap<>();
     private final TreeMap<Integer, Shown> shownByPeer = new TreeMap<>();
     private final TreeMap<String, String> stateByVector = new TreeMap<>();
-    /** What would be there if everybody had heard of everything. */
+    /** The merge of all writes to each document. */
     private final TreeMap<DocumentKey, Document> truth = new TreeMap<>();
 
     private final TreeMap<String, Integer> transactionByTick = new TreeMap<>();
@@ -74,8 +75,8 @@ public final class Oracle {
     private final BitSet lost = new BitSet();
 
     /**
-     * @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of
-     *     every peer
+     * @param watchedOneIn the oracle checks one in this many documents, because each checked document costs time at
+     *     every commit of every peer
      */
     public Oracle(Guarantees guarantees, int watchedOneIn) {
         this.guarantees = guarantees;
@@ -96,8 +97,8 @@ public final class Oracle {
     }
 
     /**
-     * The peer whose present history a resume token for this store describes; null if a restore or a salvage has
-     * replaced that history.
+     * Returns the peer whose current history a resume token for this store describes, or null if a restore or a salvage
+     * has replaced that history.
      */
     @Nullable
     Integer ownerOf(StoreId store, ResumeToken token) {
@@ -109,12 +110,12 @@ public final class Oracle {
         return peerByStore.keySet();
     }
 
-    /** The peer has opened its store. */
+    /** Records that the peer has opened this store. */
     void opened(int peer, StoreId store) {
         peerByStore.put(store, peer);
     }
 
-    /** The peer's folder was replaced, so resume tokens for its former store no longer apply. */
+    /** Records that the peer's folder was replaced, so that resume tokens for its former store no longer apply. */
     public void forgetStoresOf(int peer) {
         peerByStore.values().removeIf(owner -> owner == peer);
     }
@@ -127,14 +128,14 @@ public final class Oracle {
         return written.size();
     }
 
-    // ---- what is written
+    // ---- writes
 
-    /** A local transaction is decided: notes what it depends on before anybody can see it. */
+    /** Records a local transaction and its dependencies when it is decided, before any reader can see it. */
     public void decided(int peer, Head head, Change.Local change) {
         record(peer, head, change);
     }
 
-    /** Returns null if the change has no event of its own. */
+    /** Like {@link #decided}, but returns the recorded transaction, or null if the change has no event of its own. */
     @Nullable
     Written record(int peer, Head head, Change.Local change) {
         TreeMap<DocumentKey, Dot> dots = new TreeMap<>();
@@ -208,7 +209,8 @@ public final class Oracle {
     }
 
     /**
-     * Takes back the peer's last transaction if the store has not accepted it. Call it before the next one is decided.
+     * Removes the peer's last transaction from the records if the store has not accepted it. Call it before the next
+     * one is decided.
      */
     public void retractIfRejected(int peer, Head head) {
         Shown.Decision last = shown(peer).lastDecided;
@@ -231,7 +233,7 @@ public final class Oracle {
         return shown(transaction.origin()).seen.get(transaction.id()) && !rolledBack.get(transaction.id());
     }
 
-    /** Whether a crash has taken the transaction back before anybody saw it. */
+    /** Whether a crash or a rejected write has undone the transaction before any reader saw it. */
     boolean isLost(Written transaction) {
         return lost.get(transaction.id());
     }
@@ -240,14 +242,15 @@ public final class Oracle {
         return evictedWrites.everShown(peer, key);
     }
 
-    /** All that were ever written. */
+    /** Returns all documents that were ever written. */
     Set<DocumentKey> documents() {
         return truth.keySet();
     }
 
     /**
-     * A clock that was far ahead follows the wall clock back, and then passes times that it has issued before. That is
-     * safe for different documents, and the checks of the dots still hold for each document.
+     * Resets the check for repeated timestamps after a clock correction. A clock that was far ahead follows the wall
+     * clock back, and then passes times that it has issued before. That is safe for different documents, and the checks
+     * of the dots still hold for each document.
      */
     private void forgetTicksIfClockWasCorrected(int peer, long tick) {
         if (HybridClock.isFarAhead(latestTickByPeer.getOrDefault(peer, 0L), HybridClock.milliseconds(tick))) {
@@ -257,16 +260,16 @@ public final class Oracle {
         latestTickByPeer.merge(peer, tick, HybridClock::max);
     }
 
-    /**
-     * Whether a peer deletes the document and another peer writes it without knowing: some fields survive, and others
-     * do not.
-     */
+    /** Whether a deletion and a write of the document are concurrent, so that some fields survive and others do not. */
     private boolean isTorn(DocumentKey key, VersionVector before, boolean deletes) {
         return byDocument.getOrDefault(key, List.of()).stream()
                 .anyMatch(other -> (deletes || other.deleted().contains(key)) && !before.covers(other.dot(key)));
     }
 
-    /** What the peer's readers have been shown, what is visible at its head besides, and what all that depends on. */
+    /**
+     * Returns the causal past of a new transaction: the published changes, the unpublished ones at the peer's head, and
+     * all their dependencies.
+     */
     private SortedMap<DocumentKey, VersionVector> pastOf(Shown shown, Head head) {
         TreeMap<DocumentKey, VersionVector> past = new TreeMap<>(shown.need);
         BitSet visible = (BitSet) shown.seen.clone();
@@ -281,9 +284,9 @@ public final class Oracle {
         return past;
     }
 
-    // ---- what is seen
+    // ---- visible state
 
-    /** A commit was published: its state is what readers see from now on. */
+    /** Checks a published commit, whose state readers see from now on. */
     public void published(int peer, Commit commit) {
         Published state = commit.after();
         Shown shown = shown(peer);
@@ -339,8 +342,9 @@ public final class Oracle {
     }
 
     /**
-     * A unit lacks what its sender lacked when it cut the unit, and what a scope or a login has withheld. Of a store
-     * that was replaced, any gap may have come.
+     * Passes a sender's gaps on to the receiver of a unit. A unit lacks the documents that its sender lacked when it
+     * cut the unit, and those that a scope or a login has withheld. If the sender's store was replaced, any gap of the
+     * run may have been passed on.
      */
     private void inheritGaps(int peer, Published state, StoreId sender) {
         Shown shown = shown(peer);
@@ -372,7 +376,7 @@ public final class Oracle {
         }
     }
 
-    /** The sender's commit in the stored resume token; 0 without one. */
+    /** Returns the sender's commit in the stored resume token, or 0 without a token. */
     static long position(Published state, StoreId sender) {
         Token stored = state.token(sender);
         return stored == null ? 0 : ResumeToken.decode(stored.bytes()).commit();
@@ -427,9 +431,11 @@ public final class Oracle {
         }
     }
 
-    // ---- what a crash leaves
+    // ---- crashes, damage and restores
 
-    /** A process has opened the database again: nothing that was shown, sent or acknowledged may be gone. */
+    /**
+     * Checks a database that has opened again. It must still have everything that it has shown, sent or acknowledged.
+     */
     public void reopened(int peer, Published state) {
         Shown shown = shown(peer);
         for (DocumentKey key : shown.history.keySet()) {
@@ -471,15 +477,18 @@ public final class Oracle {
     }
 
     /**
-     * Precedes {@link #reopened} or {@link #restored} for a peer whose files may be damaged. A destroyed document then
-     * counts as evicted, so I8 still demands all others, and I4 demands that it comes back.
+     * Records the documents that damage has destroyed. Call it before {@link #reopened} or {@link #restored} for a peer
+     * on files. A destroyed document then counts as evicted, so I8 still requires all other documents, and I4 requires
+     * that it comes back.
      */
     public void damaged(int peer, Published state, Predicate<DocumentKey> isDestroyed, boolean isRestored) {
         Shown shown = shown(peer);
+        destroyedWrites.readLosses(peer, state);
         if (!peerByStore.containsKey(state.storeId())) {
             forgetStoresOf(peer);
             guarantees.restored(peer);
-            // A salvage drops the resume tokens, which would tell from whom the units came that no reader has seen.
+            // A salvage drops the resume tokens, so the oracle cannot tell which senders supplied the units that no
+            // reader has seen.
             truth.keySet().stream()
                     .filter(key ->
                             everLost.contains(key) || guarantees.restrictions().hasApplied(key))
@@ -497,10 +506,10 @@ public final class Oracle {
                 if (transaction.origin() == peer && destroyedWrites.addUnlessKept(transaction, key, state)) {
                     transactionByTick.remove(peer + " " + transaction.time());
                     boolean wasVisible = shown.latest(key).covers(transaction.dot(key));
-                    if (shares.count("I20", !isRestored)
-                            && wasVisible
+                    if (wasVisible
                             && !evictedWrites.hasArrived(peer, key, transaction.dot(key))
-                            && !DestroyedWrites.isListed(state, key)) {
+                            && shares.count("I20", !isRestored)
+                            && !isListedAsDestroyed(peer, key)) {
                         throw new Violation(
                                 "I20",
                                 "peer " + peer + " has lost transaction " + transaction.id() + " in " + name(key)
@@ -511,12 +520,20 @@ public final class Oracle {
         }
     }
 
+    /** See {@link DestroyedWrites#isListed}. */
+    boolean isListedAsDestroyed(int peer, DocumentKey key) {
+        return destroyedWrites.isListed(peer, key);
+    }
+
     /** Whether damage has destroyed the transaction's write of the document on its device. */
     boolean isDestroyed(Written transaction, DocumentKey key) {
         return destroyedWrites.contains(transaction, key);
     }
 
-    /** A crash may come after a document was written and hidden again, before readers have seen either. */
+    /**
+     * Records gaps for documents that were written and hidden again just before a crash, so that readers saw neither
+     * step.
+     */
     private void loseUnshownCopies(int peer, Published state) {
         for (DocumentKey key : truth.keySet()) {
             for (RetainedDocuments.Copy copy : state.retained().copies(key)) {
@@ -529,15 +546,15 @@ public final class Oracle {
     }
 
     /**
-     * The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may
-     * know more of it.
+     * Records that the folder was replaced by a backup, or by another peer's folder. The peer's visible history starts
+     * again, and other peers may have events that it has lost.
      */
     public void restored(int peer, Published state) {
         shownByPeer.remove(peer);
         shown(peer).beginNewHistory();
         evictedWrites.restored(peer);
         seeAll(peer, state);
-        // What the peer has ever had and lacks now counts as evicted.
+        // Each version that the peer once had and now lacks counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
             if (shown(peer).gaps.isLost(key)) {
@@ -577,8 +594,8 @@ public final class Oracle {
     }
 
     /**
-     * The writer does not know the transaction any more, so nobody may. From now on it never was: later events of the
-     * same actor would look as if they included it, and its dot is free again.
+     * Removes a transaction that its author no longer has, and checks that no other peer has shown it. The oracle must
+     * drop it, because later events of the same actor would seem to include it, and its dot may be used again.
      */
     private void lose(Written transaction) {
         shownByPeer.forEach((other, seen) -> {
@@ -594,7 +611,7 @@ public final class Oracle {
         transactionByTick.remove(transaction.origin() + " " + transaction.time());
     }
 
-    /** The receiver has, durably, everything that it is guaranteed of what the sender had shown at its commit. */
+    /** Checks that the receiver durably has every guaranteed version that the sender had shown at this commit. */
     void has(
             String invariant,
             int receiver,
@@ -651,14 +668,17 @@ public final class Oracle {
         return record == null ? VersionVector.EMPTY : record.vv();
     }
 
-    // ---- what all agree on in the end
+    // ---- convergence
 
     /** See {@link EvictedWrites#requireKept}. */
     void evictionsLostNothing(int device, Published state, boolean hasServer) {
         evictedWrites.requireKept(device, state, hasServer, key -> byDocument.getOrDefault(key, List.of()));
     }
 
-    /** Between two neighbours: the receiver has everything of the sender's that it is owed, and nothing older. */
+    /**
+     * Checks I4 between two neighbours: the receiver must have the sender's version, or a later one, of each document
+     * that it is guaranteed.
+     */
     void caughtUp(int sender, Published has, int receiver, Published gets) {
         try (ChangeScan scan = has.changes(null, 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
@@ -676,8 +696,8 @@ public final class Oracle {
     }
 
     /**
-     * Everything that was ever written counts here, and every deletion too, were it purged since. Only for runs in
-     * which nobody loses power and nobody is away for longer than servers remember.
+     * Checks I5: the peer's documents must equal the merge of all writes and deletions, including purged ones. This
+     * holds only in runs where no peer loses power, and none is away for longer than servers keep tombstones.
      */
     void isTrue(int peer, Published state) {
         truth.forEach((key, document) -> {
@@ -693,8 +713,8 @@ public final class Oracle {
     }
 
     /**
-     * A document that a scope or a login still withholds is not counted: a random run lifts those in the end, and
-     * checks again.
+     * Returns whether I4 applies. A document that a scope or a login still withholds is not counted in the share,
+     * because a random run lifts those restrictions in the end, and checks again.
      */
     private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
@@ -707,8 +727,8 @@ public final class Oracle {
     }
 
     /**
-     * The documents that I4 owes the receiver, and that the sender has not changed since the receiver's resume token.
-     * The protocol must bring those without anti-entropy.
+     * Returns the documents that I4 requires at the receiver, and that the sender has not changed since the receiver's
+     * resume token. The protocol must deliver those without anti-entropy.
      */
     public List<DocumentKey> overdue(int receiver, Published state, StoreId sender) {
         Integer owner = peerByStore.get(sender);
@@ -749,7 +769,10 @@ public final class Oracle {
         return key.collection() + "/" + key.id();
     }
 
-    /** The events that a write builds on: those of the stored document, and those of the copy that its stub keeps. */
+    /**
+     * Returns the events that a write builds on: those of the stored document, and those of the copy that its stub
+     * keeps.
+     */
     private static VersionVector knownToWriter(Head head, Change.Write write) {
         DocumentKey key = write.key();
         Image image = head.newest().image();

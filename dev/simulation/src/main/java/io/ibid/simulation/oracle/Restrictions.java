@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sync scopes and logins of a run, and how long each has applied. A restriction that has ended still covers the
- * commits that the sender had made by then, because the receiver gets what was withheld only with a later unit. One
+ * commits that the sender had made by then, because the withheld documents reach the receiver only in a later unit. One
  * thread.
  */
 final class Restrictions {
@@ -84,9 +84,15 @@ final class Restrictions {
         return scopes.isEmpty() && logins.isEmpty();
     }
 
-    /** Whether the peer has restricted the collection's scope when it made this commit, or later. */
-    boolean isScopedSince(int peer, String collection, long commit) {
-        return hasScope(peer, collection, each -> each.period.reaches(peer, commit));
+    /** Returns whether the collection was {@code LocalPeerOnly} when the peer made this commit, or later. Such a collection retains nothing. */
+    boolean wasLocalSince(int peer, String collection, long commit) {
+        return hasScope(
+                peer, collection, each -> each.scope == SyncScope.LOCAL_PEER_ONLY && each.period.reaches(peer, commit));
+    }
+
+    /** Returns whether the collection's scope excluded servers when the peer made this commit, or later. */
+    boolean hasExcludedServersSince(int peer, String collection, long commit) {
+        return hasScope(peer, collection, each -> !each.scope.admits(true) && each.period.reaches(peer, commit));
     }
 
     /**

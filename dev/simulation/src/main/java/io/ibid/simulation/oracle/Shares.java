@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Counts, for each invariant, the documents that it checked and those that an exemption kept from it. One thread. */
+/** Counts, for each invariant, the documents that it checked and those that were exempt. One thread. */
 public final class Shares {
     private final SortedMap<String, long[]> counts = new TreeMap<>();
 
@@ -19,7 +19,7 @@ public final class Shares {
             return new Share(checked + other.checked, concerned + other.concerned);
         }
 
-        /** Rounded down, so that 100% means all. */
+        /** Formats the share as a percentage, rounded down so that 100% means all. */
         @Override
         public String toString() {
             return checked * 100 / concerned + "% of " + concerned;
@@ -40,7 +40,7 @@ public final class Shares {
         return shares;
     }
 
-    /** One line, with the invariants in the order of their numbers. */
+    /** Formats the shares in one line, with the invariants in the order of their numbers. */
     public static String describe(Map<String, Share> shares) {
         return shares.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey(Comparator.comparingInt(String::length)))

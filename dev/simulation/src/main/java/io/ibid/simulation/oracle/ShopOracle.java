@@ -21,6 +21,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.disk.Destruction;
+import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
@@ -37,15 +38,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The invariants of runs with logins and attachments, in which peer 0 is the server. One thread.
+ * Checks the invariants of runs with logins and attachments, in which peer 0 is the server. One thread.
  *
  * <ul>
- *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits
- *       it.
- *   <li>I17: a device reports no write or content of its present user as synced that the server lacks.
- *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its
- *       author lacked.
- *   <li>I21: a write that a restored server has lost comes back, or its device lists the loss.
+ * <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
+ * <li>I17: a device reports no write or attachment of its current user as synced that the server lacks.
+ * <li>I18: a user's undelivered work is not visible to the next user, and does not leave the device under rights that
+ *     its author lacked.
+ * <li>I21: a write that a restored server has lost comes back, or its device lists the loss.
  * </ul>
  */
 public final class ShopOracle {
@@ -59,7 +59,7 @@ public final class ShopOracle {
         private final long commit;
         private final String user;
 
-        /** Whether its user has had the right to write the document, then or since. */
+        /** Whether the write's user has had the right to write the document, at the time or since. */
         private boolean wasPermitted;
 
         private boolean isGivenUp;
@@ -68,12 +68,12 @@ public final class ShopOracle {
         private boolean isAuthorLost;
 
         /**
-         * The events that the device has deleted together with this one; null before that, and once another peer has
-         * shown the document alive.
+         * The events that the device has deleted together with this write. Null before the deletion, and again once
+         * another peer has shown the document alive.
          */
         private @Nullable VersionVector deleted;
 
-        /** The content that it has attached, while the device answers for it. */
+        /** The blob that the write has attached, for as long as the device must deliver it. */
         private @Nullable AttachmentId content;
 
         Write(Written transaction, DocumentKey key, long commit, User user) {
@@ -110,14 +110,14 @@ public final class ShopOracle {
     private final Set<Authored> authored = new HashSet<>();
 
     /**
-     * What the server's own application has evicted. A crash may keep a unit and its eviction, and let neither be
-     * published.
+     * The versions that the server's own application has evicted. A crash may keep a unit and its eviction, although
+     * neither was published.
      */
     private final Map<DocumentKey, VersionVector> evictedByServer = new TreeMap<>();
 
     private final Map<String, byte[]> photos = new TreeMap<>();
 
-    /** The peers that a restore has set back. */
+    /** The peers that were restored from a backup. */
     private final BitSet restored = new BitSet();
 
     private record Authored(int device, String user, DocumentKey key) {}
@@ -128,7 +128,7 @@ public final class ShopOracle {
         this.peers = peers;
     }
 
-    // ---- what happens
+    // ---- actions of the run
 
     public void loggedIn(int device, User user) {
 
@@ -140,7 +140,7 @@ public final class ShopOracle {
         }
     }
 
-    /** Takes the place of {@link Oracle#decided}. */
+    /** Records a local transaction. Call it instead of {@link Oracle#decided}. */
     public void decided(int peer, User user, Head head, Change.Local change) {
         Written transaction = oracle.record(peer, head, change);
         for (Change.DocumentChange document : change.documents()) {
@@ -179,7 +179,10 @@ public final class ShopOracle {
         photos.put(id.toString(), bytes);
     }
 
-    /** The user gives up the undelivered work on this document. What has left the device may still arrive. */
+    /**
+     * Records that the user gives up the undelivered work on this document. Changes that have already left the device
+     * may still arrive.
+     */
     public void gaveUp(int device, String user, DocumentKey key) {
         for (Write write : writes) {
             if (write.device() == device && write.user.equals(user) && write.key.equals(key)) {
@@ -189,8 +192,8 @@ public final class ShopOracle {
     }
 
     /**
-     * A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices
-     * have released.
+     * Records a restore. A restored device has lost its blobs. A restored server may bring back tokens whose blobs the
+     * devices have released.
      */
     public void restored(int peer) {
         restored.set(peer);
@@ -204,9 +207,9 @@ public final class ShopOracle {
      * write's author, it must still hide and deliver the write, but any login may send it. Until the device lists the
      * loss, the damage may be corrected, or not met yet.
      */
-    public void damaged(int device, Published state, Destruction destruction) {
+    public void damaged(int device, Destruction destruction) {
         for (Write write : writes) {
-            if (write.device() != device || !DestroyedWrites.isListed(state, write.key)) {
+            if (write.device() != device || !oracle.isListedAsDestroyed(device, write.key)) {
                 continue;
             }
             if (destruction.coversUsers()) {
@@ -219,7 +222,7 @@ public final class ShopOracle {
         }
     }
 
-    /** A content whose file is damaged is excused once its device lists it. */
+    /** Exempts each blob whose file is damaged, once its device lists it. */
     private void excuseListedContents(SimulatedPeer peer, Database database, Published state) {
         for (Write write : writes) {
             AttachmentId content = write.content;
@@ -257,7 +260,7 @@ public final class ShopOracle {
                     continue;
                 }
                 if (peer != write.device()) {
-                    if (oracle.shares().count("I18", !isScoped(write))
+                    if (oracle.shares().count("I18", !wasLocal(write))
                             && !write.wasPermitted
                             && !cells(record.document().slots(), write.dot()).isEmpty()) {
                         throw new Violation(
@@ -294,7 +297,7 @@ public final class ShopOracle {
         return null;
     }
 
-    // ---- at any time
+    // ---- continuous checks
 
     /** Checks what each device shows and reports to its user. */
     public void inspect() {
@@ -351,9 +354,9 @@ public final class ShopOracle {
         for (DocumentKey key : oracle.documents()) {
             if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
-                boolean isScoped = record != null
-                        && guarantees.restrictions().isScopedSince(device, key.collection(), record.commit());
-                if (oracle.shares().count("I18", !isScoped) && record != null && record.isVisible(false)) {
+                boolean wasLocal = record != null
+                        && guarantees.restrictions().wasLocalSince(device, key.collection(), record.commit());
+                if (oracle.shares().count("I18", !wasLocal) && record != null && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
                 }
             }
@@ -365,25 +368,26 @@ public final class ShopOracle {
     }
 
     /**
-     * A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no
-     * sync scope may have kept it local.
+     * Returns whether the server must get the write: it was acknowledged, neither the app nor a restore has undone it,
+     * damage has not destroyed it, and no sync scope may have kept it from servers.
      */
     private boolean isOwed(Write write) {
         return !write.isGivenUp
                 && !isDeletedUnseen(write)
                 && !oracle.isDestroyed(write.transaction, write.key)
                 && oracle.isAcknowledged(write.transaction)
-                && !isScoped(write);
+                && !guarantees
+                        .restrictions()
+                        .hasExcludedServersSince(write.device(), write.key.collection(), write.commit);
     }
 
-    /** Whether the device has restricted the collection's scope since the write. */
-    private boolean isScoped(Write write) {
-        return guarantees.restrictions().isScopedSince(write.device(), write.key.collection(), write.commit);
+    private boolean wasLocal(Write write) {
+        return guarantees.restrictions().wasLocalSince(write.device(), write.key.collection(), write.commit);
     }
 
     /**
-     * A server ignores the forbidden deletion of a document that never left its device, since nothing would remain of
-     * either.
+     * Returns whether the device has deleted a document that it may not write and that never left it. A server ignores
+     * that deletion, since nothing would remain of the document anyway.
      */
     private boolean isDeletedUnseen(Write write) {
         return write.deleted != null;
@@ -400,11 +404,11 @@ public final class ShopOracle {
     }
 
     private boolean hasReached(int peer, Write write) {
-        return oracle.everShown(peer, write.key).covers(write.dot())
-                || (peer == SERVER
-                        && evictedByServer
-                                .getOrDefault(write.key, VersionVector.EMPTY)
-                                .covers(write.dot()));
+        return oracle.everShown(peer, write.key).covers(write.dot()) || (peer == SERVER && isEvictedByServer(write));
+    }
+
+    private boolean isEvictedByServer(Write write) {
+        return evictedByServer.getOrDefault(write.key, VersionVector.EMPTY).covers(write.dot());
     }
 
     private boolean isOnlyOnDevice(Write write) {
@@ -414,8 +418,8 @@ public final class ShopOracle {
     // ---- after the faults
 
     /**
-     * The first write or content of a present user that the server lacks, although that user may write it; null for
-     * none.
+     * Returns a violation for the first write or blob of a current user that the server lacks, although that user may
+     * write it. Returns null if there is none.
      */
     public @Nullable Violation undelivered() {
         if (peers.get(SERVER).process() == null) {
@@ -438,10 +442,10 @@ public final class ShopOracle {
     }
 
     private boolean lacksContent(Write write) {
-        AttachmentId content = write.content;
-        if (content == null) {
-            return false;
-        }
+        return write.content != null && lacksContent(write, write.content);
+    }
+
+    private boolean lacksContent(Write write, AttachmentId content) {
         SimulatedPeer server = peers.get(SERVER);
         try (Published state = published(server);
                 Snapshot disk = server.anyDisk().snapshot()) {
@@ -463,7 +467,10 @@ public final class ShopOracle {
         }
     }
 
-    /** The first copy that one of these devices retains for its present user; null for none. */
+    /**
+     * Returns a violation for the first copy that one of these devices retains for its current user, or null if there
+     * is none.
+     */
     public @Nullable Violation retained(List<SimulatedPeer> devices) {
         for (SimulatedPeer device : devices) {
             if (!Objects.requireNonNull(device.process()).hasAppliedLogin()) {
@@ -482,7 +489,10 @@ public final class ShopOracle {
         return null;
     }
 
-    /** Every user has been back with all rights, so every owed write must have arrived. */
+    /**
+     * Checks that the server has every write that it must get. Call it after every user has logged in again with all
+     * rights.
+     */
     public void requireAllDelivered() {
         for (Write write : writes) {
             if (!oracle.isLost(write.transaction)
@@ -502,6 +512,35 @@ public final class ShopOracle {
         });
     }
 
+    /**
+     * Returns a violation for the first blob that a restored server lacks, although it has the token and the author's device still has both. Returns null if there is none.
+     */
+    public @Nullable Violation blobMissingAfterRestore() {
+        for (Write write : writes) {
+            AttachmentId content = restored.get(SERVER) && isOwed(write) ? intactBlobOnDevice(write) : null;
+            if (content != null && lacksContent(write, content)) {
+                return new Violation(
+                        "I21", "the restored server lacks the attachment of " + write + ", which that peer still has");
+            }
+        }
+        return null;
+    }
+
+    private @Nullable AttachmentId intactBlobOnDevice(Write write) {
+        SimulatedPeer device = peers.get(write.device());
+        try (Published state = published(device);
+                Snapshot disk = device.anyDisk().snapshot()) {
+            Record record = state.record(write.key);
+            AttachmentId content =
+                    record == null ? null : contentIn(record.document().slots(), write.dot());
+            return content != null
+                            && BlobTable.isWhole(disk, content)
+                            && !device.blobs().wasDamaged(content.toString())
+                    ? content
+                    : null;
+        }
+    }
+
     /** Returns the first write that a restored server has lost and that its device does not list; null for none. */
     public @Nullable Violation silentlyLost() {
         return writes.stream()
@@ -512,10 +551,9 @@ public final class ShopOracle {
     }
 
     private boolean mustSurviveRestore(Write write) {
-        // A device whose files fill up or are salvaged keeps nothing of its delivered evictions.
-        return isOwed(write)
-                && !restored.get(write.device())
-                && peers.get(write.device()).files() == null;
+        // A full disk and a salvage drop what a device keeps of its delivered evictions.
+        FileDisk files = peers.get(write.device()).files();
+        return isOwed(write) && !restored.get(write.device()) && (files == null || !files.wasEverFullOrSalvaged());
     }
 
     private boolean isSilentlyLost(Write write) {
@@ -525,16 +563,20 @@ public final class ShopOracle {
         try (Published state = published(peers.get(SERVER))) {
             Record record = state.record(write.key);
             return (record == null || !record.vv().covers(write.dot()))
-                    && !evictedByServer.containsKey(write.key)
+                    && !isEvictedByServer(write)
                     && !isListed(peers.get(write.device()), write.key);
         }
     }
 
-    /** A row without a document stands for those that a server of an earlier release cannot name. */
-    private static boolean isListed(SimulatedPeer device, DocumentKey key) {
+    /**
+     * Returns whether the device lists the loss. A row without a document counts only with an earlier release, which
+     * cannot name the documents.
+     */
+    private boolean isListed(SimulatedPeer device, DocumentKey key) {
+        boolean namesDocuments = device.release == Release.CURRENT && peers.get(SERVER).release == Release.CURRENT;
         return Objects.requireNonNull(device.process()).database().losses().rows().stream()
                 .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
-                .anyMatch(row -> row.get("collection").equals(Value.NULL)
+                .anyMatch(row -> (!namesDocuments && row.get("collection").equals(Value.NULL))
                         || (row.get("collection").equals(Value.of(key.collection()))
                                 && row.get("document_id").equals(key.id().value())));
     }

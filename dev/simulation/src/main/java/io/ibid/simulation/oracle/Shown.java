@@ -13,28 +13,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What one peer's readers have been shown. */
+/** The oracle's record of the state that one peer has made visible to its readers. */
 final class Shown {
 
     final Gaps gaps = new Gaps();
-    /** Transactions, by their numbers. */
+    /** The numbers of the visible transactions. */
     final BitSet seen = new BitSet();
-    /** The versions whose eviction was decided: a crash may come between their commit and its publication. */
+    /**
+     * The versions whose eviction was decided. A crash may occur between the commit of an eviction and its publication.
+     */
     final TreeMap<DocumentKey, VersionVector> evicted = new TreeMap<>();
 
-    /** The documents that may have a gap after damage, until the oracle has seen the state that is left. */
+    /** The documents that may have a gap after damage, until the oracle has read the remaining state. */
     final TreeSet<DocumentKey> mayLack = new TreeSet<>();
 
-    /** What all that depends on. */
+    /** The events on which the visible transactions depend. */
     final TreeMap<DocumentKey, VersionVector> need = new TreeMap<>();
-    /** The version of each document since each commit; none since it was evicted. */
+    /**
+     * By document and commit: the version that was visible from that commit on. The version is empty after an eviction.
+     */
     final TreeMap<DocumentKey, TreeMap<Long, Version>> history = new TreeMap<>();
 
     /** The peer's last transaction, until it is known that the store has accepted it. */
     @Nullable
     Decision lastDecided;
 
-    /** After a restore, which may keep the store id: the chain at each commit of the new history. Otherwise null. */
+    /**
+     * After a restore, which may keep the store id: the chain hash at each commit of the new history. Otherwise null.
+     */
     private @Nullable TreeMap<Long, OptionalInt> chains;
 
     record Decision(Written transaction, long commit) {}

@@ -16,7 +16,7 @@ public final class Violation extends RuntimeException {
         this.invariant = invariant;
     }
 
-    /** Its name in the design: I1, I2, … */
+    /** Returns the invariant's name, such as I1. */
     public String invariant() {
         return invariant;
     }

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction.
+ * The oracle's record of one transaction.
  *
  * @param origin the peer that wrote it
- * @param time of its tick
- * @param dots per document its event there
+ * @param time its hybrid timestamp
+ * @param dots its event in each document
  * @param deleted the documents that it deletes
- * @param past all that its writer could see, and what that depends on
+ * @param past the events that its author could see, with their dependencies
  */
 record Written(
         int id,
@@ -34,13 +34,13 @@ record Written(
         return dot;
     }
 
-    /** Adds what a peer who sees the transaction must see as well. */
+    /** Adds the events that a peer must also show once it shows this transaction. */
     void joinTo(TreeMap<DocumentKey, VersionVector> need) {
         past.forEach((key, vector) -> need.merge(key, vector, VersionVector::join));
         dots.forEach((key, dot) -> need.merge(key, VersionVector.of(dot.actor(), dot.hlc()), VersionVector::join));
     }
 
-    /** Whether nothing of the document is left behind the event. */
+    /** Whether the event leaves no live field in the document. */
     static boolean isDeletion(Delta delta) {
         for (int i = 0; i < delta.slots().size(); i++) {
             if (delta.slots().slot(i).isLive()) {
@@ -50,7 +50,10 @@ record Written(
         return delta.complete();
     }
 
-    /** Null for an INITIAL document: it is one event whoever brings it in, and belongs to nobody's transaction. */
+    /**
+     * Returns the dot of a local write. Returns null for an INITIAL document, which is the same event on every peer,
+     * and belongs to no transaction.
+     */
     static @Nullable Dot newDot(VersionVector before, VersionVector after) {
         boolean isInitial = false;
         for (int i = 0; i < after.size(); i++) {

@@ -10,14 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The peers of a run: who is linked with whom, and who wants what from the beginning. Immutable.
+ * The peers of a run, with their links and initial subscriptions. Immutable.
  *
- * @param parents in a tree the peer that leads towards peer 0
- * @param dials per peer the numbers of the peers it dials; together they connect everybody
- * @param servers per peer whether it takes everything as a server does
- * @param queries per peer what it subscribes to when the run begins; a server's are what it gets without
- * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody
- *     wants is guaranteed
+ * @param parents for each peer, its neighbour towards peer 0 in the spanning tree
+ * @param dials for each peer, the numbers of the peers that it dials. Together these links connect all peers
+ * @param servers for each peer, whether it is a server, which wants all documents
+ * @param queries for each peer, its subscriptions when the run begins. A server's queries stand for the documents that
+ *     it gets without subscribing
+ * @param isShrinking whether no peer subscribes to or writes a document that its parent does not subscribe to. Causal
+ *     order is then guaranteed for all subscriptions
  */
 public record Population(
         Topology shape,
@@ -33,13 +34,13 @@ public record Population(
         return dials.size();
     }
 
-    /** How interests are spread. */
+    /** How subscriptions are distributed among the peers. */
     public enum Spread {
-        /** Everybody wants everything. */
+        /** Every peer subscribes to everything. */
         EQUAL,
-        /** Everybody wants a part that all have in common, and each something of its own. */
+        /** All peers share some subscriptions, and each may have some of its own. */
         COMMON,
-        /** Who is farther from the root wants less. */
+        /** Each peer subscribes to a subset of its parent's documents. */
         SHRINKING
     }
 
@@ -53,8 +54,8 @@ public record Population(
     }
 
     /**
-     * One of the two kinds of network in which causal order is promised: equal subscriptions, or a tree in which they
-     * shrink.
+     * Draws one of the two kinds of network in which causal order is guaranteed: equal subscriptions, or a tree in
+     * which they shrink.
      */
     public static Population ordered(SplittableRandom random, int count, List<String> collections, int tenants) {
         Topology shape = Topology.values()[random.nextInt(Topology.values().length)];
@@ -97,10 +98,10 @@ public record Population(
     }
 
     /**
-     * One server, peer 0, and devices that all dial it. In two thirds of the draws, some devices are also linked with
-     * each other.
+     * Draws one server, peer 0, and devices that all dial it. In two thirds of the draws, some devices are also linked
+     * with each other.
      *
-     * @param common further subscriptions of all peers
+     * @param common additional subscriptions of all peers
      */
     public static Population ofShop(
             SplittableRandom random, int count, List<String> collections, List<SimulatedQuery> common) {
@@ -122,8 +123,8 @@ public record Population(
     }
 
     /**
-     * Devices that have no configured links among themselves. In half of the draws peer 0 is a server, which only peer
-     * 1 reaches.
+     * Draws devices that have no configured links among themselves. In half of the draws peer 0 is a server, which only
+     * peer 1 reaches.
      */
     public static Population ofRadios(SplittableRandom random, int count, List<String> collections, int tenants) {
         Spread spread = random.nextBoolean() ? Spread.EQUAL : Spread.COMMON;
@@ -140,7 +141,7 @@ public record Population(
         return new Population(Topology.RANDOM, drawn.parents, dials, servers, drawn.queries, false);
     }
 
-    /** Everybody has it in one form or another; here it is one. Empty now and then. */
+    /** Draws the subscriptions that all peers share. The result may be empty. */
     private static SortedSet<SimulatedQuery> common(SplittableRandom random, List<String> collections, int tenants) {
         SortedSet<SimulatedQuery> common = new TreeSet<>();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -149,7 +150,7 @@ public record Population(
         return common;
     }
 
-    /** A subscription out of what there is. */
+    /** Draws a subscription whose condition does not depend on a changing field. */
     public static SimulatedQuery any(SplittableRandom random, List<String> collections, int tenants) {
         String collection = collections.get(random.nextInt(collections.size()));
         Form form = STABLE.get(random.nextInt(STABLE.size()));
@@ -158,7 +159,10 @@ public record Population(
                 : new SimulatedQuery(collection, random.nextInt(tenants), form);
     }
 
-    /** Who has one sender and supplies nobody may want by a condition that changes. */
+    /**
+     * Replaces some subscriptions by conditions on a changing field. That is safe only for a leaf, which has one sender
+     * and supplies no other peer.
+     */
     private static void wantByKind(
             SplittableRandom random, SortedSet<SimulatedQuery> parent, SortedSet<SimulatedQuery> own) {
         for (SimulatedQuery query : parent) {

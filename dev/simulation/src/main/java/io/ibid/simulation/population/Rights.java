@@ -6,13 +6,13 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * What a login in a shop may do, by tenant. All may read and write tenant 0; tenants 1 and 2 are the northern and the
- * southern shop.
+ * The permissions of a login in a shop, by tenant. All logins may read and write tenant 0. Tenants 1 and 2 are the
+ * northern and the southern shop.
  */
 public enum Rights {
     NORTH("01", "01"),
     SOUTH("02", "02"),
-    /** Reads the south as a till reads a menu. */
+    /** Like {@link #NORTH}, but may also read the southern shop, as a till reads a menu. */
     NORTH_READING_SOUTH("012", "01"),
     BOTH("012", "012"),
     /** As {@link #BOTH}, without any rule. */

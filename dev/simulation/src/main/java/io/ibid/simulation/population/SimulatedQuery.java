@@ -16,11 +16,11 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of a simulated peer: a collection, or the part of it that belongs to one tenant. A document's tenant
- * stands in its id and, from its creation on, in a field; so it never leaves the query of its tenant, unless a deletion
- * takes the field away.
+ * One subscription of a simulated peer: a whole collection, or the documents of one tenant. A document's tenant is part
+ * of its id, and is also stored in a field from its creation on. So a document never leaves its tenant's query, unless
+ * a deletion removes that field.
  *
- * @param tenant whose documents; of no meaning for the whole collection
+ * @param tenant the tenant whose documents are selected. It is ignored for a whole collection
  */
 public record SimulatedQuery(String collection, int tenant, Form form) implements Comparable<SimulatedQuery> {
     public static final String TENANT_FIELD = "tenant";
@@ -32,14 +32,17 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
             .thenComparing(SimulatedQuery::tenant)
             .thenComparing(SimulatedQuery::form);
 
-    /** How the part is selected. */
+    /** How the query selects its documents. */
     public enum Form {
         WHOLE,
-        /** By what the id begins with. */
+        /** By the prefix of the id. */
         ID_PREFIX,
-        /** By the field that tells the tenant. */
+        /** By the tenant field. */
         FIELD,
-        /** By a field that changes all the time, {@code kind}: documents come and go. The tenant is a kind here. */
+        /**
+         * By the field {@code kind}, which keeps changing, so that documents enter and leave the query. The component
+         * {@code tenant} holds the kind.
+         */
         MUTABLE
     }
 
@@ -47,7 +50,7 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return new SimulatedQuery(collection, 0, Form.WHOLE);
     }
 
-    /** The subscription as an app writes it. */
+    /** Returns the subscription's DQL. */
     public String query() {
         String select = "SELECT * FROM " + collection;
         return switch (form) {
@@ -66,18 +69,19 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return form == Form.MUTABLE;
     }
 
-    /** Whether a query by kind selects the document as it is. */
+    /** Whether this is a query by kind that selects the current version of the document. */
     public boolean selects(Record record) {
         return isMutable() && selects(record.key(), kind(record));
     }
 
-    /** Whether a query by kind selects a document of this kind. */
+    /** Whether this is a query by kind that selects a document of this kind. */
     public boolean selects(DocumentKey key, Value kind) {
         return isMutable() && collection.equals(key.collection()) && kind.equals(Value.of(tenant));
     }
 
     /**
-     * Whether a query by the tenant's field selects the document as it is. A deletion may have taken that field away.
+     * Whether this is a query by the tenant field that selects the current version of the document. A deletion may have
+     * removed that field.
      */
     public boolean selectsByTenant(Record record) {
         if (form != Form.FIELD || !covers(record.key())) {
@@ -92,7 +96,7 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return record.row().field(KIND.path());
     }
 
-    /** The event that the document has its kind from; null when it has none. */
+    /** Returns the event that has set the document's kind, or null if it has none. */
     public static @Nullable Dot kindOf(Slots slots) {
         Slot kind = slots.get(KIND);
         return kind == null || !kind.isLive() ? null : kind.dot(kind.winner());
@@ -102,17 +106,20 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return form == Form.WHOLE;
     }
 
-    /** Whether a tombstone tells to which tenant the document belonged. */
+    /** Whether a tombstone's hint has the document's tenant. */
     public static boolean isTracedBy(@Nullable Hint hint) {
         return hint != null && !(hint.fields().get(TENANT_FIELD) instanceof Value.Missing);
     }
 
-    /** Whether the document belongs to what is wished, whatever its present content says; never by kind. */
+    /**
+     * Whether the document's key belongs to this subscription, regardless of its current fields. Always false for a
+     * query by kind.
+     */
     public boolean covers(DocumentKey key) {
         return collection.equals(key.collection()) && (isWhole() || (!isMutable() && tenantOf(key) == tenant));
     }
 
-    /** Whether everything that the other one subscriptions belongs to this one as well. */
+    /** Whether this subscription selects every document that the other one selects. */
     public boolean covers(SimulatedQuery other) {
         return collection.equals(other.collection)
                 && (isWhole() || (!isMutable() && !other.isMutable() && !other.isWhole() && tenant == other.tenant));

@@ -5,23 +5,23 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** How the peers of a run are linked. Peer 0 is the middle of a star, the root of a tree and the first of a chain. */
+/** How the peers of a run are linked. Peer 0 is the hub of a star, the root of a tree and the first peer of a chain. */
 public enum Topology {
-    /** Everybody with everybody. */
+    /** Each peer is linked with every other peer. */
     FULL_MESH,
-    /** Everybody with the hub. */
+    /** Each peer is linked with the hub. */
     STAR,
     CHAIN,
     TREE,
-    /** A tree, and now and then an edge more. */
+    /** A tree with some additional links. */
     RANDOM;
 
-    /** Without a cycle, each peer has one way to each other. */
+    /** Whether the topology has no cycle, so that there is exactly one path between two peers. */
     public boolean isTree() {
         return this != FULL_MESH && this != RANDOM;
     }
 
-    /** The peer that leads towards peer 0; drawn, where the shape leaves a choice. */
+    /** Returns the peer's neighbour towards peer 0. It is random if the topology leaves a choice. */
     private int parent(SplittableRandom random, int peer) {
         return switch (this) {
             case STAR -> 0;
@@ -30,7 +30,7 @@ public enum Topology {
         };
     }
 
-    /** Per peer but the first the one it hangs on. */
+    /** Returns the parent of each peer. Peer 0 is its own parent. */
     List<Integer> parents(SplittableRandom random, int count) {
         List<Integer> parents = new ArrayList<>();
         parents.add(0);
@@ -40,7 +40,10 @@ public enum Topology {
         return parents;
     }
 
-    /** Per peer those that it dials, along the tree of parents and beside it. Which of two dials is drawn. */
+    /**
+     * Returns the peers that each peer dials, along the tree of parents and any additional links. The direction of each
+     * link is random.
+     */
     List<List<Integer>> dials(SplittableRandom random, List<Integer> parents) {
         int count = parents.size();
         List<TreeSet<Integer>> edges = new ArrayList<>();
@@ -64,7 +67,7 @@ public enum Topology {
         return edges.stream().map(List::copyOf).toList();
     }
 
-    /** Now and then both dial: one of the two links has to give way. */
+    /** Adds a link. Sometimes both peers dial, so that sync must close one of the two connections. */
     private static void link(SplittableRandom random, List<TreeSet<Integer>> edges, int a, int b) {
         if (a != b) {
             int choice = random.nextInt(12);

@@ -1,9 +1,9 @@
 package io.ibid.simulation.population;
 
-/** Who works at a peer, and with which rights. */
+/** The user of a peer, with that user's rights. */
 public record User(String name, Rights rights) {
 
-    /** Servers, and all peers of a run without logins. */
+    /** The user of servers, and of all peers in a run without logins. */
     public static final User NOBODY = new User("", Rights.UNRESTRICTED);
 
     @Override

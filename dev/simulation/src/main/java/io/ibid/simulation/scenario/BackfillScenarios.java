@@ -13,8 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Long first backfills in which a rule matters: they break off at a certain moment, or are shown as they come while
- * something else must stay in order. Peer 0 is a server, peer 1 backfills.
+ * Scenarios with a long first backfill. The backfill is interrupted at a certain moment, or is shown progressively
+ * while other documents must stay in causal order. Peer 0 is a server, and peer 1 receives the backfill.
  */
 final class BackfillScenarios {
     static final Set<Ablation> RULES = Collections.unmodifiableSet(EnumSet.of(
@@ -72,7 +72,9 @@ final class BackfillScenarios {
                 false);
     }
 
-    /** The sender has passed a document that a scope kept back; the scope opens while the backfill is interrupted. */
+    /**
+     * The sender has skipped a document that a scope withheld, and the scope opens while the backfill is interrupted.
+     */
     static void closedWhileBroken(Stage stage) {
         stage.start(0);
         stage.fill(0, OTHER, 1, 10);
@@ -86,8 +88,8 @@ final class BackfillScenarios {
     }
 
     /**
-     * A document entered the query while nobody looked, so that it has to come again; the link breaks when that has
-     * been said.
+     * A document enters a query while that query is cancelled, so the receiver must request it again. The link breaks
+     * right after that NEED.
      */
     static void brokenAfterNeed(Stage stage) {
         stage.start(0, 1);
@@ -105,7 +107,10 @@ final class BackfillScenarios {
         stage.resetLink();
     }
 
-    /** A small collection is downloaded while much of another one changes that the peer has subscribed to before. */
+    /**
+     * A small collection is backfilled while many documents change in a collection that the peer has subscribed to
+     * earlier.
+     */
     static void besideManyChanges(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -120,8 +125,8 @@ final class BackfillScenarios {
     }
 
     /**
-     * While a collection is downloaded and shown, more of it is written, each time after something that the peer has
-     * subscribed to before.
+     * A collection gets further writes during its progressive backfill. Each write depends on a change in an earlier
+     * subscription.
      */
     static void aheadOfTheLiveLane(Stage stage) {
         stage.start(0, 1);
@@ -139,8 +144,8 @@ final class BackfillScenarios {
     }
 
     /**
-     * Another server has an answer, and a later version of the question: the answer comes first, while the question is
-     * wanted in order.
+     * A second server has documents that depend on an early version of another one. They arrive before its latest
+     * version, in a subscription that must stay in causal order.
      */
     static void besideAnotherSender(Stage stage) {
         stage.cut(0, 2);
@@ -157,7 +162,7 @@ final class BackfillScenarios {
         stage.run(10_000);
     }
 
-    /** A peer shows the first half of a backfill, and gets a remote peer who wants the same. */
+    /** A peer shows the first half of a backfill, and then a remote peer with the same subscription connects to it. */
     static void passedOnEarly(Stage stage) {
         stage.start(0);
         stage.put(0, "question");

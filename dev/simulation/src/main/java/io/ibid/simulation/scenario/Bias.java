@@ -9,8 +9,8 @@ import io.ibid.simulation.workload.Traffic;
 import java.util.SplittableRandom;
 
 /**
- * Runs in which a rule that is left out is soon missed: small, so that everything meets everything, and with much of
- * what the rule is about. Confined to one plan.
+ * Builds plans in which a disabled rule soon causes a violation. They have few peers, so that actions often interact,
+ * and many of the actions that the rule concerns. One object builds one plan.
  */
 public final class Bias {
     private final SplittableRandom random;
@@ -37,9 +37,9 @@ public final class Bias {
     }
 
     /**
-     * The run of a seed in which a rule matters.
+     * Returns the plan of a seed in which the rule matters.
      *
-     * @param ablation that rule, to leave it out; otherwise NONE
+     * @param ablation that rule, to disable it; otherwise NONE
      */
     public static RunPlan plan(long seed, int peers, Ablation rule, Ablation ablation) {
 
@@ -85,7 +85,7 @@ public final class Bias {
                 textCharactersMax = 60_000;
             }
             default -> {
-                // What runs do anyway is enough.
+                // The default traffic is enough.
             }
         }
     }

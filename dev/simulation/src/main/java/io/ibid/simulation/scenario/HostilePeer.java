@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A hostile peer: it completes the handshake, and then sends what no honest peer would. One thread. */
 final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
-    /** The place that it takes. */
+    /** The number of the absent peer whose address the hostile peer uses. */
     static final int NUMBER = 2;
 
     private static final long CLOCK = 1L << 56;
@@ -53,7 +53,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         this.number = number;
     }
 
-    /** A document without an end: whoever takes more of it than a document may have has no bound. */
+    /** Sends an endless document. The receiver must disconnect once it exceeds the largest allowed document. */
     static void endlessDocument(Stage stage) {
         stage.start(0, 1);
         HostilePeer liar = stage.liar(NUMBER);
@@ -85,8 +85,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
     }
 
     /**
-     * A cell of an event that its sender does not count among those it knows. No document is like that, so nobody may
-     * take it for one.
+     * Sends a cell whose event is missing from the document's version vector. The receiver must reject such a document.
      */
     static void unknownEvent(Stage stage) {
         stage.start(0, 1);
@@ -108,7 +107,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         }
     }
 
-    /** A resume token of another store says nothing of this one. */
+    /** Sends a resume token of another store. The receiver must reject it. */
     static void foreignToken(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -134,7 +133,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         network.links(SimulatedPeer.ADDRESS + number, this).dial(SimulatedPeer.ADDRESS + victim, this);
     }
 
-    /** One document, as a unit. */
+    /** Sends one document as a unit. */
     private void tell(Delta delta) {
         int length = out.lane(0).append(Stage.key("lie"), delta);
         pieces++;

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 
 /**
  * A device loses its rights in each of three ways: they are narrowed, its login expires, or its login is revoked.
- * Neither the server nor the other device may send it what is written then, and it catches up after its next login. The
+ * Neither the server nor the other device may then send it new writes, and it must catch up after its next login. The
  * seed decides the order and the restarts.
  */
 public final class LoginScenario implements Scenario {
@@ -31,7 +31,7 @@ public final class LoginScenario implements Scenario {
         this.seed = seed;
     }
 
-    /** The clocks agree, because each peer judges expiry by its own. */
+    /** Returns the plan of a seed. The clocks agree, because each peer checks expiry by its own clock. */
     public static RunPlan plan(long seed) {
         return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), new LoginScenario(seed))
                 .with(Machine.quick(8 << 20, 1 << 20, 256 << 20));

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /**
  * An upstream server, two regional servers and three devices write and delete, while servers restart and lose their
- * upstream. Then a regional server evicts a change that only it still has, and the upstream must get it all the same.
+ * upstream. Then a regional server evicts a change that no other running peer has, and the upstream must still get it.
  */
 public final class RegionScenario implements Scenario {
     private static final int UPSTREAM = 0;
@@ -29,7 +29,7 @@ public final class RegionScenario implements Scenario {
         this.seed = seed;
     }
 
-    /** The oracles judge a regional server like a device, by its subscriptions. */
+    /** Returns the plan of a seed. The oracles check a regional server like a device, by its subscriptions. */
     public static RunPlan plan(long seed) {
         SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         List<Integer> parents = List.of(UPSTREAM, UPSTREAM, UPSTREAM, NORTH, NORTH, SOUTH);

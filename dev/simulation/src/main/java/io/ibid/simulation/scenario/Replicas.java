@@ -19,8 +19,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Stores that apply one list of changes, each at another time, as the replicas of a server would: they must be equal to
- * the byte.
+ * Checks I14: stores that apply the same list of changes at different times, as a server's replicas do, must be equal
+ * byte for byte.
  */
 final class Replicas {
     private static final long HOUR_MS = 3_600_000;
@@ -28,7 +28,7 @@ final class Replicas {
 
     private Replicas() {}
 
-    /** Writes for a while, and lets two replicas follow. */
+    /** Makes some writes, applies them to two replicas, and compares the replicas. */
     static void follow(Stage stage) {
         stage.start(0);
         for (int i = 0; i < 20; i++) {
@@ -76,7 +76,7 @@ final class Replicas {
         return Store.open(storage, new StoreIdentity("replica", key), clock, randomness);
     }
 
-    /** What is there when all changes have been applied, but for what is per node. */
+    /** Applies all changes, and returns the resulting entries, without those that are specific to a node. */
     private static TreeMap<String, String> state(MemoryStorage storage, long nowMs, Stage stage) {
         try (Store store = open(storage, nowMs)) {
             for (Change.Local change : stage.log()) {
@@ -101,7 +101,7 @@ final class Replicas {
         return state;
     }
 
-    /** The change as it stands in a log, without what deciding has worked out. */
+    /** Returns the change as a log stores it, without the results that were cached while it was decided. */
     private static Change asRead(Change.Local change) {
         List<Change.DocumentChange> documents = new ArrayList<>();
         for (Change.DocumentChange document : change.documents()) {

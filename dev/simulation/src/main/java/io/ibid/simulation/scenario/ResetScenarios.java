@@ -5,11 +5,11 @@ import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.List;
 
 /**
- * The reasons to refuse a resume token to which neither chance nor the schedule of any rule leads. For the peers of
- * {@link Scenarios#family}.
+ * Scenarios for the reasons to reject a resume token that neither random runs nor the scenarios of the rules reach.
+ * They use the peers of {@link Scenarios#family}.
  */
 public final class ResetScenarios {
-    /** More than those of which a small peer keeps the chain, by more than one of its blocks. */
+    /** This exceeds the number of commits whose chain a device keeps, by more than one block of the chain. */
     private static final int COMMITS = 67_000;
 
     private ResetScenarios() {}
@@ -25,7 +25,9 @@ public final class ResetScenarios {
         return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), schedule);
     }
 
-    /** A folder is put back unnoticed, and meets those who have seen more of it before it is written. */
+    /**
+     * A folder is restored without a sign. Before its next write, it meets peers that have seen more of its history.
+     */
     private static void ahead(Stage stage) {
         stage.start(0, 1, 2);
         stage.put(1, "x");
@@ -39,7 +41,7 @@ public final class ResetScenarios {
         stage.start(1);
     }
 
-    /** A peer is away while a small peer makes so many commits that it cannot check its token any more. */
+    /** A peer is away while a device makes so many commits that it can no longer verify that peer's token. */
     private static void old(Stage stage) {
         stage.start(1, 2);
         stage.put(1, "x", "y");

@@ -20,13 +20,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one seed makes of a run. Each seed draws everything anew, so that many seeds together meet what no plan would
- * have thought of. Immutable.
+ * The plan of one run, which is drawn from its seed. Each seed draws every parameter anew, so many seeds together reach
+ * combinations that no handwritten test would. Immutable.
  *
- * @param ablation the rule to leave out
- * @param stepsMax how many things happen at most
- * @param absent peers that never come, to see whether it goes wrong without them too
- * @param schedule what happens instead of chance, where chance would hardly lead; null in most runs
+ * @param ablation the rule to disable
+ * @param stepsMax the greatest number of actions
+ * @param absent the peers that never start, to see whether the run also fails without them
+ * @param schedule the scripted scenario that replaces the random actions; null in most runs
  * @param tuning the thresholds of all peers; null for those of production
  */
 public record RunPlan(
@@ -41,11 +41,11 @@ public record RunPlan(
         Kind kind,
         @Nullable Tuning tuning) {
 
-    /** How faults strike. */
+    /** How the faults of a run are timed. */
     public enum Kind {
-        /** At random moments, or as a scenario says. */
+        /** Faults occur at random moments, or as a scenario specifies. */
         PLAIN,
-        /** While messages are in flight. */
+        /** Faults occur while messages are in flight. */
         STORM,
         /** A storm in a network that meets the conditions of causal order throughout. */
         ORDERED,
@@ -65,10 +65,10 @@ public record RunPlan(
     private static final long OVERTIME_MS = 15_000;
     private static final long IDLE_TIMEOUT_MS = 120_000;
 
-    /** The time for one HELD request, whose answers wait for the disk. */
+    /** The time for one HELD request, whose responses wait for the disk. */
     private static final long HELD_REQUEST_MS = 500;
 
-    /** A run in which everything happens that is planned. */
+    /** Creates a plan with random actions, all peers and no limit of steps. */
     public RunPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
         this(
                 seed,
@@ -83,12 +83,12 @@ public record RunPlan(
                 null);
     }
 
-    /** The same run on other machines. */
+    /** Returns a copy with other machines. */
     public RunPlan with(Machine other) {
         return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, kind, tuning);
     }
 
-    /** The same run under other thresholds. */
+    /** Returns a copy with other thresholds. */
     public RunPlan with(Tuning other) {
         return new RunPlan(
                 seed,
@@ -103,7 +103,10 @@ public record RunPlan(
                 endsWithBacklog() ? keepingInterruptedTransfers(other) : other);
     }
 
-    /** No progress is guaranteed if a receiver drops what it has staged before the next session can use it. */
+    /**
+     * Keeps the production limits for interrupted transfers. Progress is not guaranteed if a receiver drops its staged
+     * changes before the next session can use them.
+     */
     private static Tuning keepingInterruptedTransfers(Tuning tuning) {
         Tuning kept = tuning;
         for (SyncThreshold limit : List.of(
@@ -120,20 +123,20 @@ public record RunPlan(
         return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, other, tuning);
     }
 
-    /** The same run, in which a peer never comes. */
+    /** Returns a copy in which this peer never starts. */
     RunPlan without(int peer) {
         return only(stepsMax, new TreeSet<>(List.of(peer)));
     }
 
-    /** The same run, with less in it. */
+    /** Returns a copy with a limit of steps, and without these peers. */
     public RunPlan only(long steps, SortedSet<Integer> without) {
         return new RunPlan(seed, ablation, population, machine, traffic, steps, without, schedule, kind, tuning);
     }
 
     /**
-     * The run of a seed.
+     * Draws the plan of a plain run.
      *
-     * @param peers how many; 0: 10 to 30, and now and then only 3 to 9
+     * @param peers the number of peers. With 0, most seeds have 10 to 30, and a third have 3 to 9
      */
     public static RunPlan of(long seed, int peers, Ablation ablation) {
         if (ablation != Ablation.NONE) {
@@ -147,7 +150,7 @@ public record RunPlan(
         return new RunPlan(seed, ablation, population, Machine.draw(random), traffic);
     }
 
-    /** Few peers with many documents, on machines where everything takes long and comes in small pieces. */
+    /** Draws a storm: few peers with many documents, on slow machines with small chunks. */
     public static RunPlan ofStorm(long seed, int peers, Ablation ablation) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 18);
         boolean isHectic = random.nextBoolean();
@@ -162,7 +165,7 @@ public record RunPlan(
                 .as(isOrdered ? Kind.ORDERED : Kind.STORM);
     }
 
-    /** A server and a few devices with changing users. Half of these runs end with a {@link Backlog}. */
+    /** Draws a shop: a server and a few devices with changing users. Half of these runs end with a {@link Backlog}. */
     public static RunPlan ofShop(long seed, int peers) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 19);
         int drawn = random.nextInt(2, 5);
@@ -173,7 +176,7 @@ public record RunPlan(
         return new RunPlan(seed, Ablation.NONE, population, machine, traffic).as(Kind.SHOP);
     }
 
-    /** Three to ten peers with radios. */
+    /** Draws a storm among three to ten peers with radios. */
     public static RunPlan ofRadios(long seed, int peers) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 20);
         int drawn = random.nextInt(3, 11);
@@ -203,29 +206,36 @@ public record RunPlan(
         return population.queries().getFirst().contains(Backlog.SUBSCRIPTION);
     }
 
-    /** So many peers that not everything can be looked at. */
+    /** Whether the run has so many peers that the oracles check only a sample. */
     public boolean isCrowd() {
         return peers() > CROWD;
     }
 
-    /** Whether folders are put back to backups by chance: in a third of the runs that have thresholds of their own. */
+    /**
+     * Whether peers are restored from backups at random times. That holds in a third of the runs with tiny thresholds.
+     */
     public boolean restoresFolders() {
         return tuning != null && seed % 3 == 0;
     }
 
-    /** Whether faults strike the files of some peers: in a quarter of the storms that have thresholds of their own. */
+    /** Whether faults affect the files of some peers. That holds in a quarter of the storms with tiny thresholds. */
     public boolean damagesFiles() {
         return tuning != null && isStormy() && new SplittableRandom(seed * 71 + 11).nextInt(4) == 0;
     }
 
-    /** In those storms, two of three peers of this release run on sorted files. */
+    /**
+     * Whether the peer runs on sorted files. In storms with file faults, two of three peers of the current release do.
+     */
     public boolean isOnFiles(int peer) {
         return damagesFiles()
                 && release(peer) == Release.CURRENT
                 && new SplittableRandom(seed * 1_019 + peer).nextInt(3) > 0;
     }
 
-    /** In a fifth of the random runs, about half of today's devices have the {@code power_profile} BACKGROUND. */
+    /**
+     * Whether the peer has the {@code power_profile} BACKGROUND. In a fifth of the random runs, about half of the
+     * devices that support it do.
+     */
     public boolean isInBackground(int peer) {
         return schedule == null
                 && ablation == Ablation.NONE
@@ -240,7 +250,10 @@ public record RunPlan(
         return IntStream.range(0, peers()).anyMatch(this::isInBackground) ? IDLE_TIMEOUT_MS : 0;
     }
 
-    /** In a quarter of the random runs, about half of the peers pass for an earlier release. */
+    /**
+     * Returns the release that the peer imitates. In a quarter of the random runs, three of four peers imitate an
+     * earlier one.
+     */
     public Release release(int peer) {
         if (hasRadios()
                 || schedule != null
@@ -257,8 +270,8 @@ public record RunPlan(
     }
 
     /**
-     * How long peers have to agree in the end. A restored or salvaged peer is a new store, and peers first wait for a
-     * backfill of the former one. Surplus documents are offered one page per commit, so tiny pages take longer.
+     * Returns the time that peers get to converge. A restored or salvaged peer is a new store, and peers first wait for
+     * a backfill of the former one. Surplus documents are offered one page per commit, so tiny pages take longer.
      */
     public long calmMs() {
         long restoreMs = restoresFolders() || damagesFiles() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
@@ -267,8 +280,8 @@ public record RunPlan(
     }
 
     /**
-     * How much longer peers have if they are not quiet then. Each lane asks about every document by HELD, so tiny
-     * requests take longer.
+     * Returns the extra time that peers get if they are still active after {@link #calmMs}. Each lane asks about every
+     * document by HELD, so tiny requests take longer.
      */
     public long overtimeMs() {
         long requestsPerLane = traffic.documents() / SyncThreshold.HELD_CANDIDATES.value();

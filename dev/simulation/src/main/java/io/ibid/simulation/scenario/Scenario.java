@@ -1,6 +1,6 @@
 package io.ibid.simulation.scenario;
 
-/** What happens in a run, step by step, before all is fixed and becomes calm. */
+/** A script that replaces the random actions of a run's busy phase. */
 @FunctionalInterface
 public interface Scenario {
     void play(Stage stage);

@@ -19,20 +19,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must happen for a rule to matter that chance hardly ever meets. Three peers in a row that all want everything: 0
- * and 1 are linked, and 1 and 2.
+ * Scenarios for the rules that random runs rarely exercise. Most use a chain of three peers that subscribe to
+ * everything: peer 1 is linked with peers 0 and 2.
  */
 public final class Scenarios {
-    /** Past the week for which small peers remember deletions, and within the month of servers. */
+    /** Longer than the week for which devices keep tombstones, and shorter than the month for which servers do. */
     private static final int DAYS = 9;
-    /** Until a peer that was started has purged what it may. */
+    /** The time after its start by which a peer has purged its expired tombstones. */
     static final long FORGETTING_MS = 70_000;
-    /** Of a crowd, one after the other. */
+    /** The number of successive updates in a large mesh. */
     private static final int UPDATES = 100;
 
     private Scenarios() {}
 
-    /** The schedule for runs without this rule; null where chance does. */
+    /** Returns the scenario that exercises this rule, or null if random runs do. */
     public static @Nullable Scenario of(Ablation rule) {
         return switch (rule) {
             case NOECHO -> stage -> zombie(stage, false);
@@ -62,7 +62,7 @@ public final class Scenarios {
         };
     }
 
-    /** The peers of the schedule for this rule. */
+    /** Returns the peers of this rule's scenario. */
     static Population population(Ablation rule) {
         if (rule == Ablation.SAMEACK) {
             return family();
@@ -85,10 +85,10 @@ public final class Scenarios {
     }
 
     /**
-     * Small peers that come and go for weeks, together and alone, write and delete. All meet the server before it
-     * purges.
+     * Devices start and stop for weeks, together and alone, and write and delete. All of them meet the server before it
+     * purges their tombstones.
      *
-     * @param random what happens when
+     * @param random decides the actions and their times
      */
     public static void seasons(Stage stage, SplittableRandom random) {
         for (int round = 0; round < 8; round++) {
@@ -107,14 +107,14 @@ public final class Scenarios {
                 }
                 stage.runUpTo(1_000);
             }
-            // Until what may be purged is purged.
+            // The long wait lets the peers purge their expired tombstones.
             stage.run(random.nextBoolean() || isMeeting ? 70_000 : random.nextInt(3_000));
             stage.stop(present);
             stage.passDays(1 + random.nextInt(8));
         }
     }
 
-    /** The peers of {@link #seasons}: two small ones, and a server that both know. */
+    /** Returns the peers of {@link #seasons}: two devices and a server, all linked with each other. */
     public static Population family() {
         SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
@@ -126,16 +126,18 @@ public final class Scenarios {
                 false);
     }
 
-    /** Everybody takes everything; a tree, and half as many links more. */
+    /**
+     * Draws a large mesh in which every peer subscribes to everything: a tree, and on average half as many links again.
+     */
     public static Population crowd(SplittableRandom random, int peers) {
         List<String> collections = List.of(Stage.COLLECTION);
         return Population.of(random, peers, Topology.RANDOM, Population.Spread.EQUAL, collections, 1);
     }
 
     /**
-     * A few write many documents at once, and then many write a few each, while some peers die and come back.
+     * A few peers write many documents at once. Then many peers write a few each, while some peers stop and restart.
      *
-     * @param progress is told now and then how far it is
+     * @param progress receives occasional progress messages
      */
     public static void floods(
             Stage stage, SplittableRandom random, int peers, int documents, Consumer<String> progress) {
@@ -164,7 +166,7 @@ public final class Scenarios {
         progress.accept("all updates are written; until everybody has them and is quiet");
     }
 
-    /** The run of a rule's schedule. */
+    /** Returns the plan of a rule's scenario. */
     public static RunPlan plan(long seed, Ablation ablation, Ablation rule, Scenario schedule) {
         RunPlan plan = plan(seed, ablation, population(rule), schedule);
         return switch (rule) {
@@ -179,7 +181,7 @@ public final class Scenarios {
         };
     }
 
-    /** A run in which this happens and nothing else. */
+    /** Returns a plan that runs only this scenario. */
     public static RunPlan plan(long seed, Ablation ablation, Population population, Scenario schedule) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 17);
         return new RunPlan(
@@ -196,8 +198,8 @@ public final class Scenarios {
     }
 
     /**
-     * A peer was away while a document was deleted, and brings it back to a peer that has purged the tombstone. Only
-     * the server still knows.
+     * A peer was away while a document was deleted, and sends it to a peer that has purged the tombstone. Only the
+     * server still has the tombstone.
      */
     private static void zombie(Stage stage, boolean isLinkLost) {
         stage.ignorePurgeRecords();
@@ -227,7 +229,7 @@ public final class Scenarios {
         }
     }
 
-    /** Without a server, a peer comes back who has a document whose tombstone the others have purged. */
+    /** In a mesh without a server, a peer returns with a document whose tombstone the others have purged. */
     private static void longAbsence(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -242,7 +244,7 @@ public final class Scenarios {
         stage.start(1, 2);
     }
 
-    /** A document is deleted that a server has; the server hears of it only after more than a week. */
+    /** A device deletes a document that a server has. The server receives the deletion only after more than a week. */
     private static void deletionWithoutServer(Stage stage, boolean isWithheld) {
         stage.ignorePurgeRecords();
         stage.start(0, 1);
@@ -268,7 +270,7 @@ public final class Scenarios {
         }
     }
 
-    /** A scope keeps a document away, and opens again. */
+    /** A scope withholds a document, and then opens again. */
     private static void closedForAWhile(Stage stage) {
         stage.start(0, 1, 2);
         stage.put(1, "x");
@@ -279,7 +281,9 @@ public final class Scenarios {
         stage.scope(1, SyncScope.ALL_PEERS);
     }
 
-    /** Peer 1 guards a document that a peer writes: it goes neither out nor in. */
+    /**
+     * Peer 1 permits no remote peer to read or write a document, so the document must neither leave nor reach peer 1.
+     */
     private static void locked(Stage stage, int author, int reader) {
         stage.lock(1, "x");
         stage.start(0, 1, 2);
@@ -290,7 +294,7 @@ public final class Scenarios {
         stage.requireUnseen(reader, "x");
     }
 
-    /** Peer 1 may no more have a document that it has just changed; later it may again. */
+    /** Peer 1 loses the right to read a document that it has just changed, and later regains it. */
     private static void withdrawn(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x", "y");
@@ -317,8 +321,8 @@ public final class Scenarios {
     }
 
     /**
-     * A document comes over two links, the second time while it is still on its way to the disk. Who then says to have
-     * it must have it.
+     * A document arrives over two links, the second time before its fsync. A peer that acknowledges the second copy
+     * must have the document.
      */
     private static void secondHand(Stage stage) {
         stage.start(0, 1, 2);
@@ -334,7 +338,7 @@ public final class Scenarios {
         }
     }
 
-    /** Three who are linked with each other, and a fourth who only knows the second. */
+    /** Returns three peers that are linked with each other, and a fourth that is linked only with peer 1. */
     private static Population friends() {
         SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
@@ -347,8 +351,8 @@ public final class Scenarios {
     }
 
     /**
-     * Peer 1 gets changes from 2 before 0 can send them, and then 2 is gone. Who acknowledges what it was only told of
-     * must have it.
+     * Peer 1 gets changes from peer 2 before peer 0 can send them, and then peer 2 stops. Peer 1 must not acknowledge a
+     * change of which it has received only a digest.
      */
     private static void hearsay(Stage stage) {
         stage.start(0, 1, 2, 3);
@@ -369,7 +373,7 @@ public final class Scenarios {
         }
     }
 
-    /** Two who have never met have as many documents, but others. */
+    /** Two peers that have never met have the same number of documents, but different ones. */
     private static void strangers(Stage stage) {
         stage.start(0);
         stage.put(0, "x");

@@ -35,11 +35,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the
- * beginning. One thread.
+ * The actions that a {@link Scenario} can take in a run. Each action completes before the next one begins. At first no
+ * peer is running. One thread.
  */
 public final class Stage {
-    /** The collection that everything happens in. */
+    /** The collection that scenarios use by default. */
     public static final String COLLECTION = "a";
 
     private static final long DAY_MS = 86_400_000;
@@ -60,7 +60,6 @@ public final class Stage {
         this.random = random;
     }
 
-    /** The rules that are left out. */
     // ---- peers and links
 
     void start(int... numbers) {
@@ -82,7 +81,7 @@ public final class Stage {
         }
     }
 
-    /** What the one says does not reach the other; what the other says does. */
+    /** Blocks the frames in one direction. Frames in the other direction still arrive. */
     void silence(int from, int to) {
         cluster.network().cut(SimulatedPeer.ADDRESS + from, SimulatedPeer.ADDRESS + to);
     }
@@ -96,7 +95,7 @@ public final class Stage {
         cluster.network().heal(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
     }
 
-    /** Whatever connection there is breaks, with all that is in flight. */
+    /** Resets a random connection, which loses its frames in flight. */
     void resetLink() {
         cluster.trace("network", "reset", "");
         cluster.network().resetOne();
@@ -113,32 +112,32 @@ public final class Stage {
         cluster.restrict(cluster.peers().get(number), new SyncScopes(scopes));
     }
 
-    /** From its next start on the peer lets nobody read the document, and takes nobody's changes of it. */
+    /** From its next start on, the peer permits no remote peer to read or write the document. */
     void lock(int number, String id) {
         cluster.peers().get(number).guard(allBut(id));
     }
 
-    /** Returns permissions for all documents but this one, which the oracles then expect nobody to receive. */
+    /** Returns permissions for all documents but this one, which the oracles then expect no peer to receive. */
     Permissions allBut(String id) {
         oracle.guarantees().locked(key(id));
         return SimulatedAuthority.allBut(key(id));
     }
 
-    /** The peer logs in with permissions to write the document, but not to read it. */
+    /** Logs the peer in with permissions to write the document, but not to read it. */
     void forbid(int number, String id) {
         oracle.guarantees().locked(key(id));
         logIn(number, SimulatedAuthority.permit(COLLECTION, SimulatedAuthority.isNot(key(id)), "true"));
     }
 
     /**
-     * From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep
-     * a document deleted.
+     * Makes all peers ignore purge records from their next start on, like those of the first release. Only tombstones
+     * then keep a document deleted.
      */
     void ignorePurgeRecords() {
         cluster.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
     }
 
-    /** The peer logs in with all permissions. */
+    /** Logs the peer in with all permissions. */
     void allow(int number) {
         logIn(number, Permissions.ALL);
     }
@@ -154,7 +153,10 @@ public final class Stage {
         cluster.peers().get(number).logIn(Grant.SERVER);
     }
 
-    /** The running peer logs in for so long. Like a transport, it closes the links that showed its earlier login. */
+    /**
+     * Logs the running peer in for a limited time. Like a transport, it closes the links that presented the earlier
+     * login.
+     */
     void logInFor(int number, Permissions permissions, long lifetimeMs) {
         cluster.trace(SimulatedPeer.ADDRESS + number, "login", lifetimeMs + " ms " + permissions);
         SimulatedPeer.Process process = processOf(number);
@@ -166,7 +168,7 @@ public final class Stage {
         process.database().sync().start();
     }
 
-    /** The server revokes the logins that the device has had until now. */
+    /** Makes the server revoke the device's logins so far. */
     void revoke(int server, int device) {
         cluster.trace(SimulatedPeer.ADDRESS + server, "revoke", user(device));
         SimulatedPeer.Process process = processOf(server);
@@ -187,7 +189,7 @@ public final class Stage {
         }
     }
 
-    /** The peer must have a document, with what another one has written into it. */
+    /** Checks that the peer has the document, with the author's write. */
     void requireSeen(int number, String id, int author) {
         Record record = record(number, id);
         if (record == null || record.view().field("by" + author) == null) {
@@ -195,12 +197,12 @@ public final class Stage {
         }
     }
 
-    /** What is on the disk of the peer now. */
+    /** Returns a copy of the peer's disk. */
     PowerCutStorage backup(int number) {
         return cluster.peers().get(number).disk().copy(random.nextLong());
     }
 
-    /** Puts the disk of a stopped peer back. */
+    /** Restores the disk of a stopped peer. */
     void restore(int number, PowerCutStorage backup, boolean isNoticed) {
         cluster.trace(SimulatedPeer.ADDRESS + number, "restore", "");
         cluster.peers().get(number).restore(backup, isNoticed);
@@ -218,12 +220,12 @@ public final class Stage {
         processOf(number).database().sync().subscriptions().remove(query.subscription());
     }
 
-    /** From now on the subscription must stay in order, whatever else the peer takes to be incomplete. */
+    /** Requires causal order for the subscription from now on, even if the peer reports it as incomplete. */
     void requireOrder(int number, SimulatedQuery query) {
         oracle.guarantees().completed(number, query);
     }
 
-    /** A peer who breaks the protocol, in the place of a peer that never comes. */
+    /** Returns a peer that violates the protocol, at the address of an absent peer. */
     HostilePeer liar(int number) {
         return new HostilePeer(cluster.network(), number);
     }
@@ -234,12 +236,12 @@ public final class Stage {
         cluster.time().runUntil(cluster.time().nowUs() + ms * 1_000);
     }
 
-    /** Anything between nothing and so many milliseconds. */
+    /** Runs for a random time of up to this many milliseconds. */
     void runUpTo(long ms) {
         cluster.time().runUntil(cluster.time().nowUs() + random.nextLong(ms * 1_000));
     }
 
-    /** Continues as soon as it is so, or after a minute: where a rule is left out it may never be. */
+    /** Runs until the condition holds, but at most for a minute, since it may never hold if a rule is disabled. */
     void await(BooleanSupplier isSo) {
         long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
         while (!isSo.getAsBoolean() && cluster.time().nowUs() < endUs) {
@@ -247,7 +249,7 @@ public final class Stage {
         }
     }
 
-    /** As soon as a peer says such a message, before it arrives. */
+    /** Runs until a peer has sent such a message, and returns before the message arrives. */
     void awaitMessage(String label) {
         long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
         while (!cluster.seen().contains(label) && cluster.time().nowUs() < endUs) {
@@ -256,8 +258,8 @@ public final class Stage {
     }
 
     /**
-     * So long that deletions until now may be purged. Nobody should run: nothing happens for longer than it takes to
-     * tell.
+     * Lets so much time pass that earlier deletions may be purged. Stop all peers first, or their timers make this
+     * slow.
      */
     void passDays(int days) {
         oracle.guarantees().outlived();
@@ -266,7 +268,7 @@ public final class Stage {
 
     // ---- documents
 
-    /** One transaction of the peer, until it is durable and seen. */
+    /** Runs one transaction on the peer, and waits until it is durable and visible. */
     private void write(int number, Consumer<Transaction> writes) {
         SimulatedPeer.Process process = processOf(number);
         boolean[] isDone = new boolean[1];
@@ -294,7 +296,7 @@ public final class Stage {
         await(() -> isDone[0]);
     }
 
-    /** Writes documents, or more into them, in one transaction. */
+    /** Inserts or updates documents in one transaction. */
     void put(int number, String... ids) {
         written++;
         write(number, t -> {
@@ -322,7 +324,7 @@ public final class Stage {
         });
     }
 
-    /** Makes so many commits, in a collection that nothing is guaranteed of. */
+    /** Makes this many commits, in a collection that the oracles do not check. */
     void scribble(int number, int commits) {
         Database database = processOf(number).database();
         int[] done = new int[1];
@@ -347,7 +349,7 @@ public final class Stage {
         await(() -> done[0] == commits);
     }
 
-    /** Gives a document another kind, and leaves the rest of it alone. */
+    /** Sets a document's kind, and leaves its other fields unchanged. */
     void kind(int number, String id, int kind) {
         write(number, t -> {
             Value.Struct document = Value.Struct.builder()
@@ -392,7 +394,7 @@ public final class Stage {
         return new DocumentKey(COLLECTION, DocumentId.of(Value.of("t0-" + id)));
     }
 
-    /** Whether the sender has noted that the receiver is behind on something. */
+    /** Whether the sender has stored a repair for the receiver. */
     boolean hasRepairsFor(int sender, int receiver) {
         StoreId store = processOf(receiver).database().store().storeId();
         return !processOf(sender).database().store().written().repairs(store, 1).isEmpty();

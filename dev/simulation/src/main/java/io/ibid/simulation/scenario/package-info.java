@@ -1,7 +1,4 @@
-/**
- * What happens in one run: the plan that a seed draws, and scripted scenarios for situations that chance hardly ever
- * reaches.
- */
+/** The plans of runs: those that a seed draws, and scripted scenarios for situations that random runs rarely reach. */
 @NullMarked
 package io.ibid.simulation.scenario;
 

@@ -24,12 +24,13 @@ import java.util.stream.IntStream;
 
 /**
  * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks
- * after it has carried an eighth of that, and the backlog must reach all peers before any pair of them has exchanged a
- * few times its size. Peers of earlier releases promise no such thing, so their connections last. One thread.
+ * after it has carried an eighth of the backlog's size. The backlog must reach all peers before any pair of them has
+ * exchanged a few times its size. Releases before 0.3.0 do not guarantee this, so their connections do not break. One
+ * thread.
  */
 public final class Backlog {
 
-    /** All peers have it from the start, in the runs that end with a backlog. */
+    /** The subscription that all peers have from the start, in the runs that end with a backlog. */
     public static final SimulatedQuery SUBSCRIPTION = SimulatedQuery.whole("backlog");
 
     private static final int BYTES = 64_000;
@@ -64,7 +65,7 @@ public final class Backlog {
                 .toList();
     }
 
-    /** Requires that all peers run, and that no other fault happens any more. */
+    /** Writes the backlog, and checks its delivery. All peers must be running, and the other faults must have ended. */
     public void deliver() {
         SimulatedPeer author =
                 cluster.peers().get(random.nextInt(cluster.peers().size()));
@@ -98,7 +99,8 @@ public final class Backlog {
         }
         String pair =
                 end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
-        // A photo of the day may still be in flight. It wears out the connections, but is no part of the backlog.
+        // A photo may still be in flight. It counts towards breaking the connection, but not towards the limit of the
+        // pair.
         if (channel != ChannelId.ATTACHMENTS.number()) {
             bytesByPair.merge(pair, bytes, Integer::sum);
         }

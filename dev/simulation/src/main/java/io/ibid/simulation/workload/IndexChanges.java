@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Creates and drops indexes at random while everything else happens. */
+/** Creates and drops indexes at random during the busy phase. */
 public final class IndexChanges {
     private static final List<Path> PATHS =
             List.of(Path.of("x"), Path.of("y"), Path.of("m", "z"), Path.of("n"), Path.of("w"), Path.of("_id"));
@@ -23,19 +23,19 @@ public final class IndexChanges {
     }
 
     /**
-     * As a process does that has opened its database; only that the steps are so small that something happens between
-     * them.
+     * Resumes indexing in a process that has opened its database. The steps are so small that other actions fall
+     * between them.
      */
     public void begin(Indexing indexing) {
         indexing.setStepMax(random.nextInt(1, 4));
         indexing.resume();
     }
 
-    /** Creates an index or drops one. Gives what was tried. */
+    /** Creates or drops a random index, and returns a description for the trace. */
     public String change(Indexing indexing) {
         String collection = collections.get(random.nextInt(collections.size()));
         String name = "i" + random.nextInt(NAMES);
-        // What becomes of it is seen on the disk; it may well fail with the disk.
+        // The result is ignored, since a disk fault may fail the change. The oracles check the indexes on the disk.
         if (random.nextInt(3) == 0) {
             indexing.drop(collection, name, true, failure -> {});
             return "drop " + collection + "." + name;

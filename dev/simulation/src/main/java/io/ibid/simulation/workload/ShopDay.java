@@ -30,9 +30,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens in a shop besides writes and faults: users log in and out, logins are renewed, expire and are revoked,
- * uplinks fail, photos are taken, and the day is evicted. Peer 0 is the server. As in a storm, each seed leaves some of
- * these out. One thread.
+ * The actions in a shop besides writes and faults: users log in and out; logins are renewed, expire and are revoked;
+ * uplinks fail; photos are taken; and a nightly job evicts. Peer 0 is the server. As in a storm, each seed omits some
+ * of these actions. One thread.
  */
 public final class ShopDay {
 
@@ -89,7 +89,7 @@ public final class ShopDay {
         Arrays.stream(Action.values()).filter(action -> random.nextInt(3) > 0).forEach(actions::add);
     }
 
-    /** Before the peers start. */
+    /** Gives each peer its first login. Call it before the peers start. */
     public void open() {
         cluster.peers().forEach(peer -> peer.requiresLogins = true);
         server().logIn(Grant.SERVER);
@@ -105,13 +105,13 @@ public final class ShopDay {
         }
     }
 
-    /** An app writes only after its user's login has returned. */
+    /** Returns whether the peer's user is logged in. An app writes only after its user's login has returned. */
     public boolean hasUser(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         return process != null && process.hasAppliedUser();
     }
 
-    /** One random action at the peer, if it runs. */
+    /** Performs one random action at the peer, if it is running. */
     public void act(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         Action action = pick(actions);
@@ -162,7 +162,10 @@ public final class ShopDay {
                 () -> {});
     }
 
-    /** The collector's ten minutes are longer than a run. This deletes what it would delete. */
+    /**
+     * Deletes the blobs that the garbage collector would delete, since its interval of ten minutes is longer than a
+     * run.
+     */
     private void collectGarbage(SimulatedPeer device, Database database) {
         cluster.trace(device.address(), "collect", "");
         photos.forEach(database.attachments()::discard);
@@ -186,7 +189,7 @@ public final class ShopDay {
         device.logOut();
     }
 
-    /** A transport closes the links that have shown the former login. */
+    /** Closes the links that have presented the former login, as a transport does. */
     private void closeLinks(SimulatedPeer device) {
         cluster.network().died(device.address(), true);
     }
@@ -241,8 +244,8 @@ public final class ShopDay {
     }
 
     /**
-     * Mostly small. The first photo may have several chunks, and even a file of its own, which it often has where
-     * faults strike files.
+     * Draws the size of a photo, which is usually small. The first photo may have several chunks, and even a file of
+     * its own, which is frequent on a peer with file faults.
      */
     private int photoBytes(SimulatedPeer device) {
         if (photos.isEmpty() && device.files() != null && random.nextBoolean()) {
@@ -257,17 +260,23 @@ public final class ShopDay {
         }
     }
 
-    /** The faults have ended: every device gets a lasting login for its last user. */
+    /** Gives every device a login for its last user that never expires. Call it when the faults have ended. */
     public void renewAll() {
         devices().forEach(device -> logIn(device, guarantees.user(device.number()), false));
     }
 
-    /** What the present users have written and may write must reach the server, whatever other users have left. */
+    /**
+     * Waits until the server has all permitted writes of the current users. The undelivered work of other users must
+     * not hold them back.
+     */
     public void awaitDelivery() {
         await(oracle::undelivered);
     }
 
-    /** Each user logs in at every device with all rights. Then nothing may be left. */
+    /**
+     * Logs each user in with all rights at every device that may have that user's work, and waits until nothing is
+     * left.
+     */
     public void deliverLeftovers() {
         for (String name : USERS) {
             List<SimulatedPeer> waiting = devices().stream()
@@ -280,7 +289,7 @@ public final class ShopDay {
         await(oracle::silentlyLost);
     }
 
-    /** Every user who lacks a right gets all. Returns whether there was one. */
+    /** Gives all rights to each user who lacks one, and returns whether there was such a user. */
     public boolean grantAllRights() {
         List<SimulatedPeer> restricted = devices().stream()
                 .filter(device -> guarantees.user(device.number()).rights() != Rights.UNRESTRICTED)
@@ -288,6 +297,11 @@ public final class ShopDay {
         restricted.forEach(device ->
                 logIn(device, new User(guarantees.user(device.number()).name(), Rights.UNRESTRICTED), false));
         return !restricted.isEmpty();
+    }
+
+    /** Waits until a restored server has the blobs that the devices can still supply. Every user must have all rights. */
+    public void awaitBlobsAtRestoredServer() {
+        await(oracle::blobMissingAfterRestore);
     }
 
     private void await(Supplier<@Nullable Violation> pending) {

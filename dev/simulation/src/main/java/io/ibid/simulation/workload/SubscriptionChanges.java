@@ -11,10 +11,7 @@ import io.ibid.simulation.population.SimulatedQuery;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/**
- * People change their minds: they subscribe to more and to less, and they change to whom a device sends what, while it
- * runs and while it does not. One thread.
- */
+/** Adds and cancels subscriptions and changes sync scopes at random, on running and on stopped peers. One thread. */
 public final class SubscriptionChanges {
     private final Cluster cluster;
     private final SplittableRandom random;
@@ -24,8 +21,8 @@ public final class SubscriptionChanges {
     private final boolean keepsFirstQueries;
 
     /**
-     * @param isOrdered whether causal order is to be promised throughout, so that no peer cancels what it has had from
-     *     the start
+     * @param isOrdered whether causal order must be guaranteed throughout, so that no peer cancels an initial
+     *     subscription
      */
     public SubscriptionChanges(
             Cluster cluster,
@@ -42,7 +39,7 @@ public final class SubscriptionChanges {
         this.guarantees = guarantees;
     }
 
-    /** Some peer that is no server wants something more or less. */
+    /** Adds or cancels a subscription of a random peer, unless that peer is a server. */
     public void changeSubscription() {
         changeSubscription(any());
     }
@@ -72,7 +69,7 @@ public final class SubscriptionChanges {
         }
     }
 
-    /** Causal order rests on the subscriptions that a peer has had from the beginning. */
+    /** Returns whether the subscription must stay, because causal order rests on a peer's initial subscriptions. */
     private boolean isReliedOn(int peer, SimulatedQuery query) {
         return keepsFirstQueries && population.queries().get(peer).contains(query);
     }
@@ -84,7 +81,7 @@ public final class SubscriptionChanges {
                         .anyMatch(above -> above.covers(query));
     }
 
-    /** Some peer restricts to whom it sends a collection, or lifts that. */
+    /** Restricts or opens the sync scope of a random collection on a random peer. */
     public void changeScope() {
         changeScope(any());
     }
@@ -101,14 +98,14 @@ public final class SubscriptionChanges {
         cluster.restrict(peer, new SyncScopes(changed));
     }
 
-    /** In most runs, and in every shop, all is open again when the faults end. */
+    /** Opens all scopes when the faults end, in most runs and in every shop. */
     public void calm(boolean isShop) {
         if (isShop || random.nextInt(5) > 0) {
             openScopes();
         }
     }
 
-    /** Returns whether any scope was restricted. */
+    /** Opens all scopes, and returns whether any was restricted. */
     public boolean openScopes() {
         boolean wasRestricted = cluster.peers().stream()
                 .flatMap(peer -> guarantees.scopes(peer.number()).byCollection().values().stream())

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What happens in a run: how much is written, changed and broken. All rates are of all peers together. Immutable.
+ * The workload and fault rates of a run. All rates are totals over all peers. Immutable.
  *
- * @param tenants to how many the documents of a collection belong
- * @param documentsPerTenant in each collection
- * @param busyMs how long it continues, before everything is fixed and must become quiet and equal
- * @param indexingsPerSecond indexes created and dropped
- * @param subscriptionChangesPerSecond subscriptions added and cancelled
- * @param scopesPerSecond sync scopes changed
- * @param watchPercent of the processes have an observer
+ * @param tenants the number of tenants in each collection
+ * @param documentsPerTenant the number of documents of each tenant in each collection
+ * @param busyMs the duration of the busy phase
+ * @param indexingsPerSecond the rate at which indexes are created and dropped
+ * @param subscriptionChangesPerSecond the rate at which subscriptions are added and cancelled
+ * @param scopesPerSecond the rate at which sync scopes change
+ * @param watchPercent the percentage of processes that have an observer
  */
 public record Traffic(
         List<String> collections,
@@ -32,7 +32,7 @@ public record Traffic(
         int textCharactersMax) {
     public static final int TEXT_CHARACTERS_MAX = 1_600;
 
-    /** Almost never, but not never: a rate has to be positive. */
+    /** A rate that is practically zero. Rates must be positive. */
     public static final double NEVER = 1e-9;
 
     public static Traffic draw(SplittableRandom random, int peers) {
@@ -53,7 +53,10 @@ public record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
-    /** So many documents that most are not written again, which would bring them to whoever has missed them. */
+    /**
+     * Draws traffic over so many documents that most are written only once. A second write would hide that a peer has
+     * missed the first.
+     */
     public static Traffic sparse(SplittableRandom random) {
         return new Traffic(
                 List.of("a", "b", "c").subList(0, random.nextInt(1, 4)),
@@ -72,7 +75,10 @@ public record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
-    /** Applications that never make up their minds, now and then with documents that take seconds on a slow link. */
+    /**
+     * Draws traffic with frequent changes of subscriptions and scopes, and sometimes with documents that take seconds
+     * on a slow link.
+     */
     public static Traffic hectic(SplittableRandom random) {
         return new Traffic(
                 List.of("a", "b").subList(0, random.nextInt(1, 3)),
@@ -91,7 +97,7 @@ public record Traffic(
                 random.nextInt(3) == 0 ? 20_000 : TEXT_CHARACTERS_MAX);
     }
 
-    /** A shop's day: few documents, so that users meet on them. */
+    /** Draws a shop's traffic. It has few documents, so that different users write the same ones. */
     public static Traffic ofShop(SplittableRandom random) {
         return new Traffic(
                 List.of("a", "b").subList(0, random.nextInt(1, 3)),
@@ -110,7 +116,7 @@ public record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
-    /** Long enough for devices to walk out of range, and light enough for a radio. */
+    /** Draws traffic that lasts long enough for devices to walk out of range, and is light enough for a radio. */
     public static Traffic overRadios(SplittableRandom random) {
         return new Traffic(
                 List.of("a", "b").subList(0, random.nextInt(1, 3)),
@@ -129,7 +135,7 @@ public record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
-    /** How long it may take afterwards until all is quiet and equal. */
+    /** Returns the time that peers get to converge after the busy phase. */
     public long calmMs() {
         return textCharactersMax > TEXT_CHARACTERS_MAX ? 240_000 : 45_000;
     }

@@ -20,9 +20,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Random transactions over a few documents of a few collections, so that peers meet on the same fields again and again:
- * with values of other types in the place of maps and counters, and with INITIAL documents that several peers bring in
- * on their own.
+ * Generates random transactions over a few documents, so that peers often write the same fields. They replace maps and
+ * counters with values of other types, and several peers insert the same INITIAL documents independently.
  */
 public final class Workload {
     private static final List<Path> FIELDS = List.of(Path.of("x"), Path.of("y"), Path.of("m", "z"));
@@ -46,13 +45,16 @@ public final class Workload {
         this.random = random;
     }
 
-    /** Where interests shrink, a peer who wants nothing writes nothing. */
+    /**
+     * Returns whether the peer may write. In a tree with shrinking subscriptions, a peer without a subscription may
+     * not.
+     */
     public boolean mayWrite(int peer) {
         return !population.isShrinking()
                 || !oracle.guarantees().subscribed(peer).isEmpty();
     }
 
-    /** The statements of one random transaction. */
+    /** Runs the statements of one random transaction. */
     public void write(int peer, Rights rights, Transaction transaction) {
         if (!mayWrite(peer)) {
             return; // it has cancelled its last subscription while this write waited for the lock
@@ -121,7 +123,7 @@ public final class Workload {
             case 9 -> modifications.add(new Modification.Unset(COUNTER));
             default -> modifications.add(new Modification.Set(Path.of("last"), value()));
         }
-        // Not beside a field of the map in the same statement: only one of the two could be meant.
+        // The map is not changed together with one of its fields, because such a statement would be ambiguous.
         if (modifications.stream().noneMatch(modification -> modification.path().depth() > 1)) {
             switch (random.nextInt(12)) {
                 case 0 -> modifications.add(new Modification.Unset(MAP));
@@ -143,7 +145,7 @@ public final class Workload {
         return Value.Struct.builder().put("z", value()).put("q", value()).build();
     }
 
-    /** Of few kinds, so that peers who know nothing of each other bring in the same one. */
+    /** Returns an INITIAL document. There are only a few variants, so that peers insert the same one independently. */
     private Value.Struct seed(DocumentKey key) {
         return Value.Struct.builder()
                 .put("_id", key.id().value())
@@ -172,7 +174,7 @@ public final class Workload {
         };
     }
 
-    /** Mostly what the user may write. */
+    /** Draws a key, usually one that the user may write. */
     private DocumentKey key(int peer, Rights rights) {
         DocumentKey key = key(peer);
         return rights.mayWrite(key) || random.nextInt(8) == 0
@@ -180,7 +182,7 @@ public final class Workload {
                 : new DocumentKey(key.collection(), SimulatedQuery.id(0, random.nextInt(traffic.documentsPerTenant())));
     }
 
-    /** Mostly what the peer wants itself; where the others rely on it, only that. */
+    /** Draws a key, usually one that the peer subscribes to. In a tree with shrinking subscriptions, it always does. */
     private DocumentKey key(int peer) {
         SortedSet<SimulatedQuery> queries = new TreeSet<>(oracle.guarantees().subscribed(peer));
         queries.remove(Backlog.SUBSCRIPTION);

@@ -1,4 +1,7 @@
-/** What the applications do: random transactions, and changes of indexes, subscriptions and sync scopes. */
+/**
+ * The actions of the applications: random transactions, logins, photos, and changes of indexes, subscriptions and sync
+ * scopes.
+ */
 @NullMarked
 package io.ibid.simulation.workload;
 
