@@ -16,6 +16,7 @@ import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.version.Release;
 import io.ibid.transports.DittoTransportConfig;
@@ -204,7 +205,7 @@ public final class Ditto implements DittoResource {
     public void setDeviceName(String name) {
         Objects.requireNonNull(name, "deviceName");
         Closed.require(database);
-        deviceName = Device.shortened(name);
+        deviceName = DeviceName.shortened(name);
     }
 
     /**

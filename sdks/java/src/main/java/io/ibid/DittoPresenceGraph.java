@@ -33,7 +33,7 @@ public final class DittoPresenceGraph {
         return new DittoPresenceGraph(
                 new DittoPeer(
                         new PresenceJson.Peer(own, self, ownIdentityMetadata, mesh.hasServer(), mesh.connections())),
-                PresenceJson.others(mesh, identityMetadata).stream()
+                PresenceJson.others(mesh, identityMetadata, System.currentTimeMillis()).stream()
                         .map(DittoPeer::new)
                         .sorted(Comparator.comparing(DittoPeer::getPeerKey))
                         .toList());

@@ -1,7 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Observer;
+import io.ibid.runtime.observer.Observer;
 import io.ibid.serialization.DittoCborSerializable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -154,7 +154,7 @@ final class StoreStatements {
 
     private DittoQueryResult result(String query, Execution execution) {
         DittoQueryResult result = DittoQueryResult.of(execution);
-        warnings.tell(query, execution.warnings());
+        warnings.log(query, execution.warnings());
         return result;
     }
 

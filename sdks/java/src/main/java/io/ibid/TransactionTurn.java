@@ -181,7 +181,7 @@ final class TransactionTurn {
                 DittoQueryResult result;
                 try (Result rows = scope.execute(query, values, ExecuteOptions.STANDARD)) {
                     result = DittoQueryResult.of(rows, commitId);
-                    warnings.tell(query, rows.warnings());
+                    warnings.log(query, rows.warnings());
                 }
                 callback(() -> complete(result));
             } catch (IbidException e) {

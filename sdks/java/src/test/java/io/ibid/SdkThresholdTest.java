@@ -25,10 +25,10 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
-import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.ObserverThreads;
 import io.ibid.peer.sdk.Stages;
+import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.threshold.SdkThreshold;
@@ -441,7 +441,7 @@ class SdkThresholdTest {
                 LogLines log = new LogLines("io.ibid.statements")) {
             StatementWarnings warnings = new StatementWarnings();
             Stream.of("a", "a", "b", "c", "a")
-                    .forEach(text -> warnings.tell(text, List.of(new Warning(null, "warning"))));
+                    .forEach(text -> warnings.log(text, List.of(new Warning(null, "warning"))));
             assertThat(log.lines())
                     .extracting(line -> line.substring(line.length() - 1))
                     .containsExactly("a", "b", "c", "a");
@@ -454,8 +454,8 @@ class SdkThresholdTest {
                         .doesNotContain("first");
             }
 
-            assertThat(Device.shortened("x".repeat(253) + "é")).isEqualTo("x".repeat(253));
-            assertThat(Device.shortened("till")).isEqualTo("till");
+            assertThat(DeviceName.shortened("x".repeat(253) + "é")).isEqualTo("x".repeat(253));
+            assertThat(DeviceName.shortened("till")).isEqualTo("till");
             ditto.getPresence().setPeerMetadata(Map.of("a", "b"));
             ditto.getSmallPeerInfo().setMetadata(Map.of("a", "b"));
             Map<String, String> large = Map.of("a", "x".repeat(128 << 10));

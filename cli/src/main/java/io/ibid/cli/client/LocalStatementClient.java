@@ -2,8 +2,8 @@ package io.ibid.cli.client;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.transfer.client.LocalAnswer;
 import io.ibid.transfer.client.LocalDatabaseClient;

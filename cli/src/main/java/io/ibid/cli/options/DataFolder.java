@@ -1,8 +1,8 @@
 package io.ibid.cli.options;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.folder.DatabaseConfigs;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.runtime.DatabaseConfigs;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.runtime.device.DeviceName;
 import io.ibid.server.Server;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +79,7 @@ final class ProcessOptions {
     }
 
     String deviceName() {
-        return deviceName == null ? Device.name() : Device.shortened(deviceName);
+        return deviceName == null ? Device.name() : DeviceName.shortened(deviceName);
     }
 
     void drain(Server server) {

@@ -13,7 +13,7 @@ public final class TestEngine implements AutoCloseable {
     public final TestLoop host = new TestLoop();
     public final TestCalls page = new TestCalls(host);
     public final FakeNetwork network = new FakeNetwork();
-    public final Engine engine;
+    public final WasmHost engine;
 
     public TestEngine() {
         this(Value.Struct.EMPTY.with("databaseID", Value.of("shop")));
@@ -24,7 +24,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public TestEngine(Value.Struct options, ModelFiles files) {
-        engine = new Engine(host.loop(), page.calls(), files, new JvmCrypto(), network, options);
+        engine = new WasmHost(host.loop(), page.calls(), files, new JvmCrypto(), network, options);
     }
 
     @Override

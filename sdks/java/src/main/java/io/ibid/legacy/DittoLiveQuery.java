@@ -4,7 +4,7 @@ import io.ibid.core.live.Differ;
 import io.ibid.core.live.Difference;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Observer;
+import io.ibid.runtime.observer.Observer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
@@ -43,6 +44,7 @@ import java.util.function.Consumer;
  */
 public final class Database {
     private final String databaseId;
+    private final Clock clock;
     private final MemoryAccounts memory;
     private final Parameters parameters;
     private final Store store;
@@ -71,6 +73,7 @@ public final class Database {
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
         this.databaseId = config.identity().databaseId();
+        this.clock = env.clock();
         this.memory = env.memory();
         this.parameters = config.parameters();
         this.store = Store.open(
@@ -245,6 +248,11 @@ public final class Database {
 
     public String databaseId() {
         return databaseId;
+    }
+
+    /** Any thread. */
+    public Clock clock() {
+        return clock;
     }
 
     /** Returns the memory budget. Thread-safe. */

@@ -26,4 +26,20 @@ public record Env(
         Blobs blobs,
         Storage durable,
         Storage scratch,
-        MemoryAccounts memory) {}
+        MemoryAccounts memory) {
+    public Env withLinks(Links other) {
+        return new Env(
+                clock,
+                randomness,
+                timers,
+                offload,
+                transfers,
+                syncs,
+                other,
+                signatures,
+                blobs,
+                durable,
+                scratch,
+                memory);
+    }
+}

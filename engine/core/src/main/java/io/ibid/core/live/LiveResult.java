@@ -9,6 +9,7 @@ public final class LiveResult {
     private final TreeVersion version;
     private final long offset;
     private final long end;
+    private boolean isClaimed;
 
     LiveResult(long commitId, TreeVersion version, long offset, long end) {
         this.commitId = commitId;
@@ -20,6 +21,13 @@ public final class LiveResult {
     /** Returns the commit as of which the query has these rows. */
     public long commitId() {
         return commitId;
+    }
+
+    /** Returns true for the first call only, so that a result is delivered once. Only the delivery in flight may call it. */
+    public boolean claim() {
+        boolean isFirst = !isClaimed;
+        isClaimed = true;
+        return isFirst;
     }
 
     /**

@@ -4,6 +4,15 @@ import java.util.Map;
 
 /** What the system collections report about the runtime and the disk of a database. Any thread. */
 public interface Machine {
+    /** Returns the name of the device, which the application may replace. */
+    String name();
+
+    /** Returns the operating system, as other peers show it. */
+    String os();
+
+    /** Returns where the database is kept: {@code files}, {@code opfs} or {@code memory}. */
+    String storageKind();
+
     /** The language of the SDK. */
     String language();
 

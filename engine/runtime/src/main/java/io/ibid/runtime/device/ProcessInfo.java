@@ -11,18 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The system collections about this process and the work of its database: gauges and counters as they are when they are
  * read.
  */
 public final class ProcessInfo {
-    private final long openedNs = System.nanoTime();
+    private final long openedNs;
     private final Database database;
     private final Machine machine;
     private final LongSupplier syncs;
     private final LongSupplier statementMemoryBytes;
-    private final SyncState sync;
+    private final Supplier<SyncState> sync;
     private final boolean hasMetrics;
 
     /**
@@ -30,8 +31,13 @@ public final class ProcessInfo {
      * @param statementMemoryBytes what the running statements have taken
      */
     public ProcessInfo(
-            Database database, Machine machine, LongSupplier syncs, LongSupplier statementMemoryBytes, SyncState sync) {
+            Database database,
+            Machine machine,
+            LongSupplier syncs,
+            LongSupplier statementMemoryBytes,
+            Supplier<SyncState> sync) {
         this.database = database;
+        this.openedNs = database.clock().nanoTime();
         this.machine = machine;
         this.syncs = syncs;
         this.statementMemoryBytes = statementMemoryBytes;
@@ -47,19 +53,20 @@ public final class ProcessInfo {
     }
 
     private List<Value.Struct> transports() {
-        List<Value> addresses = sync.listening().stream().<Value>map(Value::of).toList();
+        List<Value> addresses =
+                sync.get().listening().stream().<Value>map(Value::of).toList();
         Value.Struct hint = ComputedCollection.row("discovery_hint", new Value.Array(addresses));
-        LanStatus lan = sync.lanStatus();
+        LanStatus lan = sync.get().lanStatus();
         List<Value.Struct> rows = new ArrayList<>(List.of(hint));
         if (lan.state() != LanStatus.State.STOPPED) {
             rows.add(ComputedCollection.row("lan", lan.toValue()));
         }
-        rows.addAll(RadioRows.of(sync.radioStatuses()));
+        rows.addAll(RadioRows.of(sync.get().radioStatuses()));
         return rows;
     }
 
     private long uptimeSeconds() {
-        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - openedNs);
+        return TimeUnit.NANOSECONDS.toSeconds(database.clock().nanoTime() - openedNs);
     }
 
     private List<Value.Struct> vitals() {

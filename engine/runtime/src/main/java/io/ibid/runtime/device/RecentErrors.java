@@ -2,7 +2,6 @@ package io.ibid.runtime.device;
 
 import static io.ibid.runtime.threshold.SdkThreshold.RECENT_ERRORS;
 
-import io.ibid.core.env.Logs;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.logging.Excerpt;
 import java.time.Instant;
@@ -11,7 +10,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** The last errors in the log of this process, for those who cannot see the log. Any thread. */
-final class RecentErrors implements Logs.Errors {
+final class RecentErrors {
     /** The only one: all databases of a process share its log. */
     static final RecentErrors INSTANCE = new RecentErrors();
 
@@ -19,10 +18,9 @@ final class RecentErrors implements Logs.Errors {
 
     private RecentErrors() {}
 
-    @Override
-    public void happened(String logger, String message) {
+    void add(long wallMs, String logger, String message) {
         Value error = Value.Struct.builder()
-                .put("timestamp", Value.of(Instant.now().toString()))
+                .put("timestamp", Value.of(Instant.ofEpochMilli(wallMs).toString()))
                 .put("target", Value.of(logger))
                 .put("message", Value.of(Excerpt.of(message)))
                 .build();

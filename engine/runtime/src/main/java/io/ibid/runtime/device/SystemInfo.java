@@ -1,6 +1,7 @@
 package io.ibid.runtime.device;
 
 import io.ibid.core.database.Database;
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Settings;
@@ -39,7 +40,8 @@ public final class SystemInfo implements SystemCollection {
         this.database = database;
         this.machine = machine;
         this.listening = listening;
-        Logs.tellErrorsTo(RecentErrors.INSTANCE);
+        Clock clock = database.clock(); // the listener outlives the database, and must not keep it
+        Logs.tellErrorsTo((logger, message) -> RecentErrors.INSTANCE.add(clock.wallMs(), logger, message));
     }
 
     private record Sample(long takenNs, List<Value.Struct> rows) {}
@@ -54,8 +56,8 @@ public final class SystemInfo implements SystemCollection {
         long intervalNs = TimeUnit.SECONDS.toNanos(
                 database.parameters().current().get(Catalogue.SYSTEM_INFO_SAMPLE_INTERVAL_SECS));
         Sample sample = latest;
-        if (sample == null || System.nanoTime() - sample.takenNs >= intervalNs) {
-            sample = new Sample(System.nanoTime(), sampled());
+        if (sample == null || database.clock().nanoTime() - sample.takenNs >= intervalNs) {
+            sample = new Sample(database.clock().nanoTime(), sampled());
             latest = sample;
         }
         return sample.rows;
@@ -66,7 +68,7 @@ public final class SystemInfo implements SystemCollection {
     }
 
     private List<Value.Struct> sampled() {
-        Rows rows = new Rows(Instant.now().toString());
+        Rows rows = new Rows(Instant.ofEpochMilli(database.clock().wallMs()).toString());
         rows.add("core", "ditto_sdk_version", Value.of(Release.VERSION));
         rows.add("core", "ditto_sdk_commit", Value.of(machine.commit()));
         rows.add("core", "ditto_sdk_language", Value.of(machine.language()));

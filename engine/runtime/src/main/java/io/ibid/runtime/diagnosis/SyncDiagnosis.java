@@ -23,6 +23,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncDiagnosis implements SystemCollection {
     private final Database database;
-    private final SyncState sync;
+    private final Supplier<SyncState> sync;
     private final boolean isServer;
     private final Map<Cause, String> remedies;
 
     /** @param remedies replace those that do not apply to this platform */
-    public SyncDiagnosis(Database database, SyncState sync, boolean isServer, Map<Cause, String> remedies) {
+    public SyncDiagnosis(Database database, Supplier<SyncState> sync, boolean isServer, Map<Cause, String> remedies) {
         this.database = database;
         this.sync = sync;
         this.isServer = isServer;
@@ -102,7 +103,7 @@ public final class SyncDiagnosis implements SystemCollection {
                     Cause.STORAGE_FAILED,
                     "The storage of this peer has failed, so it accepts no changes (" + failure.getMessage() + ")."));
         }
-        SyncFacts state = sync.facts();
+        SyncFacts state = sync.get().facts();
         if (state == null) {
             return List.of(new Finding(Cause.SYNC_STOPPED, "Sync is not started on this peer."));
         }
@@ -128,7 +129,7 @@ public final class SyncDiagnosis implements SystemCollection {
         return new Facts(
                 database.presence().own(),
                 isServer,
-                !sync.listening().isEmpty(),
+                !sync.get().listening().isEmpty(),
                 ownLogin(state),
                 database.chooser().syncGroup(),
                 snapshot.collections().stream()
@@ -137,18 +138,18 @@ public final class SyncDiagnosis implements SystemCollection {
                 state,
                 graph,
                 database.chooser().statuses(),
-                sync.lanStatus(),
-                sync.radioStatuses(),
+                sync.get().lanStatus(),
+                sync.get().radioStatuses(),
                 peer -> Sentences.peer(peer, deviceName(peer, graph, snapshot)));
     }
 
     /** A grant that was never issued belongs to a peer without a login. */
     private Facts.OwnLogin ownLogin(SyncFacts state) {
-        if (state.grant().issuedAtMs() == 0 || sync.hasCredential()) {
+        if (state.grant().issuedAtMs() == 0 || sync.get().hasCredential()) {
             return Facts.OwnLogin.NO_DEFECT;
         }
         // The device counts the lifetime in whole seconds, so it may give up a login a moment before the grant ends.
-        return state.grant().isExpiredAt(System.currentTimeMillis() + 1_000)
+        return state.grant().isExpiredAt(database.clock().wallMs() + 1_000)
                 ? Facts.OwnLogin.EXPIRED
                 : Facts.OwnLogin.REVOKED;
     }

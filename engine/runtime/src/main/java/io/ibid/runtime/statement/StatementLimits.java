@@ -1,6 +1,7 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.database.requests.Request;
+import io.ibid.core.env.Clock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.expression.Limits;
@@ -14,8 +15,9 @@ public final class StatementLimits implements Limits {
     /** Reading the clock costs more than testing most rows, so it is read once per this many checks. */
     private static final int CHECKS_PER_CLOCK = 64;
 
-    private final long nowMs = System.currentTimeMillis();
-    private final long startedNs = System.nanoTime();
+    private final Clock clock;
+    private final long nowMs;
+    private final long startedNs;
     private final long timeoutMs;
     private final long memoryBytesMax;
     private final MemoryPool pool;
@@ -35,12 +37,16 @@ public final class StatementLimits implements Limits {
      * @param request told of time that passes; null: nobody is
      */
     StatementLimits(
+            Clock clock,
             long timeoutMs,
             long memoryBytesMax,
             MemoryPool pool,
             BooleanSupplier cancelled,
             Supplier<Origin> origin,
             @Nullable Request request) {
+        this.clock = clock;
+        this.nowMs = clock.wallMs();
+        this.startedNs = clock.nanoTime();
         this.timeoutMs = timeoutMs;
         this.memoryBytesMax = memoryBytesMax;
         this.pool = pool;
@@ -79,7 +85,7 @@ public final class StatementLimits implements Limits {
         if (request != null) {
             request.check();
         }
-        if (timeoutMs > 0 && System.nanoTime() - startedNs > timeoutMs * 1_000_000) {
+        if (timeoutMs > 0 && clock.nanoTime() - startedNs > timeoutMs * 1_000_000) {
             throw new StatementTimeout(timeoutMs);
         }
     }
@@ -126,7 +132,7 @@ public final class StatementLimits implements Limits {
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return clock.nanoTime();
     }
 
     @Override

@@ -55,12 +55,24 @@ public final class StatementRun {
         return limits;
     }
 
-    /**
-     * Reads the newest published snapshot.
-     *
-     * @param onClosed runs when the execution has released the snapshot, and not if this method throws
-     */
-    public Execution read(Runnable onClosed) {
+    /** Reads the newest published snapshot. The execution keeps the database open until it is closed. */
+    public Execution read() {
+        StatementLimits limited = limits();
+        runner.host().beginRead();
+        ResourceShare.Turn turn = limited.follow(how.share().beginRead());
+        Runnable leave = () -> {
+            turn.close();
+            runner.host().endRead();
+        };
+        try {
+            return readPublished(leave);
+        } catch (Throwable e) {
+            leave.run();
+            throw e;
+        }
+    }
+
+    private Execution readPublished(Runnable onClosed) {
         Published snapshot = runner.database().published();
         try {
             return new Execution(readFrom(sourceOf(snapshot)), snapshot.commitId(), request, () -> {
@@ -97,14 +109,11 @@ public final class StatementRun {
         return statement.execute(procedures, arguments, limits());
     }
 
-    /** CREATE INDEX, DROP INDEX, and ADVISE AND PROVISION. */
-    public Result changeIndexes(Schema schema) {
-        if (kind().needs() == StatementKind.Needs.SCHEMA) {
-            return statement.execute(schema, arguments, limits());
-        }
-        try (Published snapshot = runner.database().published()) {
-            return statement.execute(sourceOf(snapshot), schema, arguments, limits());
-        }
+    /** Runs CREATE INDEX or DROP INDEX without a snapshot, and ADVISE AND PROVISION with one. */
+    Result changeIndexes(@Nullable Published snapshot, Schema schema) {
+        return snapshot == null
+                ? statement.execute(schema, arguments, limits())
+                : statement.execute(sourceOf(snapshot), schema, arguments, limits());
     }
 
     /** Ends a run that has succeeded. */

@@ -3,6 +3,7 @@ package io.ibid.runtime.statement;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.StatementSettings;
 import io.ibid.core.database.requests.Request;
+import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
@@ -11,7 +12,6 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.value.Value;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,29 +19,28 @@ import org.jspecify.annotations.Nullable;
  * use it too. Any thread.
  */
 public final class StatementRunner {
-    /** Provides the stack that the preparation of a deeply nested statement needs. */
-    public interface Preparer {
-        Statement prepare(String text, Supplier<Statement> preparation);
-    }
 
     private final Database database;
     private final Rights rights;
-    private final Preparer preparer;
+    private final StatementHost host;
     private final StatementMemory memory;
 
-    /** @param heapOption how the user enlarges the heap, for error messages; null if there is no way */
-    public StatementRunner(Database database, Rights rights, Preparer preparer, @Nullable String heapOption) {
+    public StatementRunner(Database database, Rights rights, StatementHost host) {
         this.database = database;
         this.rights = rights;
-        this.preparer = preparer;
+        this.host = host;
         this.memory = new StatementMemory(
                 database.memory(),
                 () -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)),
-                heapOption);
+                host.heapOption());
     }
 
     public Database database() {
         return database;
+    }
+
+    StatementHost host() {
+        return host;
     }
 
     private StatementOptions options(ExecuteOptions how) {
@@ -50,15 +49,19 @@ public final class StatementRunner {
     }
 
     public Statement prepare(String text, ExecuteOptions how) {
-        return authorize(preparer.prepare(text, () -> database.statements().prepare(text, options(how))), how);
+        return authorize(host.prepare(text, () -> database.statements().prepare(text, options(how))), how);
+    }
+
+    /** Prepares a SELECT for an observer. */
+    public LiveSelect prepareLive(String text, Value.Struct arguments, ExecuteOptions how) {
+        return host.prepare(text, () -> new LiveSelect(prepare(text, how), arguments));
     }
 
     /** Begins a run, which the caller must end. */
     public StatementRun begin(String text, Value.Struct arguments, ExecuteOptions how) {
         Request request = database.requests().begin(text, how.caller().requestType());
         try {
-            Statement statement =
-                    preparer.prepare(text, () -> database.statements().prepare(request, text, options(how)));
+            Statement statement = host.prepare(text, () -> database.statements().prepare(request, text, options(how)));
             return new StatementRun(this, authorize(statement, how), arguments, how, request);
         } catch (Throwable e) {
             request.end(e);
@@ -93,6 +96,7 @@ public final class StatementRunner {
                 : TimeUnit.SECONDS.toMillis(values.get(Catalogue.DQL_REQUEST_TIMEOUT_SECONDS));
         long memoryBytesMax = bytes(values.get(Catalogue.DQL_STATEMENT_MEMORY_MB));
         return new StatementLimits(
+                database.clock(),
                 timeoutMs,
                 memoryBytesMax,
                 memory.within(how.share()),

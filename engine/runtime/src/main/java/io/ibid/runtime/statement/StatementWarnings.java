@@ -21,7 +21,7 @@ public final class StatementWarnings {
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     /** What a run of the statement warned about. */
-    public void tell(String text, List<Warning> warnings) {
+    public void log(String text, List<Warning> warnings) {
         if (warnings.isEmpty()) {
             return;
         }

@@ -34,7 +34,8 @@ public final class TransactionScope {
     }
 
     public static TransactionScope reading(StatementRunner runner, Source snapshot) {
-        return new TransactionScope(runner, snapshot, null, new Lease(System::nanoTime));
+        return new TransactionScope(
+                runner, snapshot, null, new Lease(runner.database().clock()::nanoTime));
     }
 
     /** The rejection of a write that would wait for the transaction whose callback has made it. */

@@ -49,19 +49,19 @@ public final class PresenceJson {
      * @param identityMetadata what the links have proved about their peers; the others are shown with their
      *     attestations
      */
-    public static List<Peer> others(PresenceGraph mesh, Function<PeerKey, Value.Struct> identityMetadata) {
+    public static List<Peer> others(PresenceGraph mesh, Function<PeerKey, Value.Struct> identityMetadata, long nowMs) {
         return mesh.others().stream()
                 .map(member -> new Peer(
                         member.key().toString(),
                         member.description(),
-                        identityMetadata(member, identityMetadata.apply(member.key())),
+                        identityMetadata(member, identityMetadata.apply(member.key()), nowMs),
                         member.hasServer(),
                         member.connections()))
                 .toList();
     }
 
-    private static Value.Struct identityMetadata(PresenceGraph.Member member, Value.Struct provedByLink) {
-        Attestation attested = member.identityAt(System.currentTimeMillis());
+    private static Value.Struct identityMetadata(PresenceGraph.Member member, Value.Struct provedByLink, long nowMs) {
+        Attestation attested = member.identityAt(nowMs);
         return attested == null || provedByLink.size() > 0
                 ? provedByLink
                 : attested.asGrant().metadata();

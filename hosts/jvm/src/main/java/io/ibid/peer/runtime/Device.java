@@ -1,24 +1,18 @@
 package io.ibid.peer.runtime;
 
-import static io.ibid.runtime.threshold.SdkThreshold.DEVICE_NAME_BYTES;
-
-import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.platform.Host;
+import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.version.Release;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.Logger;
 
 /** The machine that this process runs on, as other peers are told of it. */
 public final class Device {
-    private static final Logger LOG = Logs.of(Device.class);
 
     private Device() {}
 
@@ -39,15 +33,15 @@ public final class Device {
     public static String name() {
         String given = Host.current().deviceName();
         if (given != null) {
-            return shortened(given);
+            return DeviceName.shortened(given);
         }
         for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
             String name = System.getenv(variable);
             if (name != null && !name.isBlank()) {
-                return shortened(name);
+                return DeviceName.shortened(name);
             }
         }
-        return shortened(systemName(Path.of("/etc/hostname")));
+        return DeviceName.shortened(systemName(Path.of("/etc/hostname")));
     }
 
     /**
@@ -72,19 +66,5 @@ public final class Device {
         } catch (IOException notUnix) {
             return operatingSystem();
         }
-    }
-
-    /** Returns as many whole characters of a name as other peers accept, and warns if that is not all. */
-    public static String shortened(String name) {
-        CharBuffer in = CharBuffer.wrap(name);
-        ByteBuffer out = ByteBuffer.allocate(DEVICE_NAME_BYTES.intValue());
-        if (DEVICE_NAME_BYTES.observe(
-                StandardCharsets.UTF_8.newEncoder().encode(in, out, true).isOverflow())) {
-            LOG.warn(
-                    "The device name is cut to {} bytes of UTF-8: {}",
-                    out.capacity(),
-                    name.substring(0, in.position()));
-        }
-        return name.substring(0, in.position());
     }
 }

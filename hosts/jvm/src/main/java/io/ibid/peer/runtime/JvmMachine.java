@@ -8,7 +8,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** This JVM, and the directory of a database. */
-record JvmMachine(Path directory) implements Machine {
+record JvmMachine(Path directory, boolean isInMemory) implements Machine {
+    @Override
+    public String name() {
+        return Device.name();
+    }
+
+    @Override
+    public String os() {
+        return Device.operatingSystem();
+    }
+
+    @Override
+    public String storageKind() {
+        return isInMemory ? "memory" : "files";
+    }
+
     @Override
     public String language() {
         return "Java";

@@ -5,12 +5,10 @@ import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_WORKERS_MS;
 
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
-import io.ibid.core.env.Env;
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.revocation.Revocations;
@@ -21,7 +19,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.mdns.MdnsDiscovery;
 import io.ibid.peer.disk.FreeSpace;
-import io.ibid.peer.logging.LogCollection;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupSources;
@@ -36,78 +34,63 @@ import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
 import io.ibid.peer.runtime.statement.Administration;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.peer.runtime.statement.Committed;
-import io.ibid.peer.runtime.statement.IndexStatements;
 import io.ibid.peer.runtime.statement.LocalWriter;
-import io.ibid.peer.runtime.statement.SalvageRetry;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.peer.runtime.support.SupportBundles;
 import io.ibid.peer.runtime.sync.LanSetup;
-import io.ibid.peer.runtime.sync.Mesh;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.runtime.thread.CommitWatch;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
-import io.ibid.peer.runtime.thread.SecureRandomness;
-import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
-import io.ibid.runtime.device.CollectionSizes;
-import io.ibid.runtime.device.Machine;
-import io.ibid.runtime.device.ProcessInfo;
-import io.ibid.runtime.device.SystemInfo;
-import io.ibid.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.remote.ReachablePeers;
-import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
-import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
-import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.Subscription;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
- * One open database of this process, as the SDK, the HTTP server and the commands see it. This class opens and closes
- * the parts in the right order and routes calls to them: {@link Statements}, {@link Observers}, {@link SyncControl},
- * {@link Mesh}, {@link AttachmentStore} and {@link RemoteQueryClient}.
+ * One open database of this process, as the Java SDK, the HTTP server and the commands see it. This class runs an {@link Engine} on a {@link JvmHost}, adds the parts that only the JVM has, and closes them all in order.
  *
- * <p>Calls block the calling thread and may come from any thread but the loop's. A pool thread runs the calls of
- * virtual threads, because native calls would pin their carrier.
+ * <p>Calls block the calling thread, and may come from any thread but the loop's.
  */
 public final class OpenDatabase implements AutoCloseable {
-    private static final Logger LOG = Logs.of(OpenDatabase.class);
 
     private final DatabaseOptions options;
     private final DatabaseDirectory directory;
     private final DatabaseThreads threads;
     private final Loop loop;
     private final Transport transport;
+    private final Engine engine;
     private final Database database;
     private final Statements statements;
-    private final SalvageRetry salvageRetry;
-    private final Observers observers;
+
     private final SyncControl sync;
-    private final Mesh mesh;
+
     private final AttachmentStore attachments;
     private final BlockingLocalState localState;
     private final FeedStore feeds;
     private final DiskQuotaControl diskQuota;
     private final BackupSources backups;
-    private final SystemInfo systemInfo;
+
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
     private final RemoteQueryExecutor remoteQueryExecutor;
@@ -148,7 +131,7 @@ public final class OpenDatabase implements AutoCloseable {
     private OpenDatabase(DatabaseOptions options, DatabaseDirectory directory) {
         this.options = options;
         this.directory = directory;
-        this.threads = DatabaseThreads.of("ibid-" + options.databaseId(), options.workers(), this::stopInstance);
+        this.threads = DatabaseThreads.of("ibid-" + options.databaseId(), options.workers(), this::onTaskFailed);
         this.loop = threads.loop();
         this.transport = new Transport(
                 loop,
@@ -158,14 +141,13 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.deviceKey().peerKey(),
                 options.sharedKey());
         transport.logins().keepIn(new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()));
-        ConnectionGate gate = new ConnectionGate(transport, threads.timers(), loop);
         try {
-            this.database =
-                    new Database(environment(options, directory, threads, gate), options.config(directory.identity()));
+            this.engine = new Engine(new JvmHost(options, directory, threads, transport, this));
         } catch (Throwable e) {
             stopThreads();
             throw e;
         }
+        this.database = engine.database();
         keepReserve();
         if (options.server()) {
             loadStoredSettings();
@@ -174,23 +156,19 @@ public final class OpenDatabase implements AutoCloseable {
         }
         DeviceLogs logs = new DeviceLogs(this, options.server());
         this.sync = new SyncControl(
-                database, loop, transport, gate, lanSetup(options, directory), this::closedError, logs::start);
-        this.mesh = new Mesh(database, loop);
+                database, loop, transport, engine.gate(), lanSetup(options, directory), this::closedError, logs::start);
+
         this.localState =
                 new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
         Settings settings =
                 options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
         this.statements = new Statements(
-                database,
+                engine,
                 loop,
                 new LocalWriter(database, loop, threads.syncs()),
-                new Administration(database, settings, loop, sync, this::procedures),
+                new Administration(engine, settings, sync),
                 calls,
-                this::closedError,
-                new Rights(options.server(), options.directory() == null));
-        this.salvageRetry =
-                new SalvageRetry(database.damageWatch(), loop, () -> isClosed() || statements.isPartOfTransaction());
-        this.observers = new Observers(database, statements, threads, salvageRetry);
+                this::closedError);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
         this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
         this.feeds = new FeedStore(database, loop, calls, this::closedError);
@@ -204,38 +182,14 @@ public final class OpenDatabase implements AutoCloseable {
         this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
         this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
         loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
-        database.store().register(reachablePeers());
+
         database.store().register(supportBundles);
-        database.store().register(new SyncDiagnosis(database, sync, options.server(), Map.of()));
-        database.store().register(new LogCollection());
-        Machine machine = new JvmMachine(directory.path());
-        new ProcessInfo(database, machine, this::syncs, statements::memoryBytes, sync).register();
-        this.systemInfo = new SystemInfo(database, machine, sync::listening);
-        database.store().register(systemInfo);
-        database.store().register(new CollectionSizes(database));
+
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
-        loop.runSoon(database.indexing()::resume);
+        loop.runSoon(engine::start);
         if (options.server()) {
             attachments.fetchAutomatically();
         }
-    }
-
-    /** The effects that the core asks for, implemented with real threads, files and sockets. */
-    private static Env environment(
-            DatabaseOptions options, DatabaseDirectory directory, DatabaseThreads threads, ConnectionGate gate) {
-        return new Env(
-                new SystemClock(),
-                new SecureRandomness(),
-                threads.timers(),
-                threads.workers(),
-                options.leadership() == null ? threads.workers() : threads.transfers(),
-                threads.syncs(),
-                gate,
-                directory.deviceKey(),
-                directory.blobs(),
-                directory.durable(),
-                directory.scratch(),
-                directory.memory());
     }
 
     private static LanSetup lanSetup(DatabaseOptions options, DatabaseDirectory directory) {
@@ -275,8 +229,21 @@ public final class OpenDatabase implements AutoCloseable {
         }
     }
 
-    private Procedures procedures(Caller caller) {
-        return metadata -> supportBundles.request(metadata, caller);
+    SupportBundles supportBundles() {
+        return supportBundles;
+    }
+
+    void enterCall() {
+        calls.enter(this::closedError);
+    }
+
+    void exitCall() {
+        calls.exit();
+    }
+
+    /** Returns the engine. Most of its parts are confined to the loop. */
+    public Engine engine() {
+        return engine;
     }
 
     /** What this database was opened with. */
@@ -298,7 +265,7 @@ public final class OpenDatabase implements AutoCloseable {
 
     /** Runs one statement and reads its result. If that meets damage, it runs again after the device's salvage. */
     public <T> T execute(String text, Value.Struct arguments, ExecuteOptions how, Function<Execution, T> reader) {
-        return salvageRetry.run(() -> {
+        return statements.repeatAfterSalvage(() -> {
             try (Execution execution = execute(text, arguments, how)) {
                 return reader.apply(execution);
             }
@@ -356,7 +323,13 @@ public final class OpenDatabase implements AutoCloseable {
     /** Observes with backpressure: each result after the first waits until the listener asks for it. */
     public Observer observe(String text, Value.Struct arguments, ExecuteOptions how, Observer.Listener listener) {
         checkOpen();
-        return observers.start(text, arguments, how, listener);
+        LiveSelect select = engine.runner().prepareLive(text, arguments, how);
+        if (select.statement().isJoin()) {
+            // Rejects a join that no index serves now, while the caller can still see the error.
+            MainThread.runOff(
+                    () -> statements.read(select.statement(), arguments, how).close());
+        }
+        return engine.observers().start(select, how, listener);
     }
 
     /**
@@ -371,7 +344,7 @@ public final class OpenDatabase implements AutoCloseable {
     /** As {@link #subscribe(String, Value.Struct)}, bound with these options instead of what the parameters say. */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions how) {
         checkOpen();
-        return sync.subscribe(text, arguments, how);
+        return engine.subscribe(text, arguments, how);
     }
 
     /** Ports, addresses and logins; starts and stops sync. */
@@ -381,7 +354,7 @@ public final class OpenDatabase implements AutoCloseable {
 
     /** The presence graph, and what this device announces about itself. */
     public Mesh mesh() {
-        return mesh;
+        return engine.mesh();
     }
 
     /** The values that concurrent writes have left in one field, the winner first; empty when there is none. */
@@ -435,7 +408,7 @@ public final class OpenDatabase implements AutoCloseable {
      * other databases.
      */
     public void hideRecentErrors() {
-        systemInfo.hideRecentErrors();
+        engine.systemInfo().hideRecentErrors();
     }
 
     /** The system parameters that are in force. */
@@ -552,10 +525,9 @@ public final class OpenDatabase implements AutoCloseable {
         threads.transfers().close();
         loop.execute(database.indexing()::stop);
         if (calls.close(waitMs)) {
-            IndexStatements.stop(database, loop);
             sync.close();
             remoteQueryExecutor.close();
-            database.liveQueries().stop();
+            CompletableFuture.runAsync(engine::stop, loop).join();
             backups.close();
             attachments.close();
             stopThreads();
@@ -583,14 +555,8 @@ public final class OpenDatabase implements AutoCloseable {
         threads.close();
     }
 
-    /**
-     * A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted.
-     */
-    private void stopInstance(Throwable cause) {
-        if (!database.readFailures().recoverFrom(cause)) {
-            LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
-            database.writer().makeReadOnly(cause);
-        }
+    private void onTaskFailed(Throwable cause) {
+        engine.onTaskFailed(cause);
     }
 
     private void refuseNesting() {

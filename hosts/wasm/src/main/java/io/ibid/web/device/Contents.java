@@ -10,9 +10,10 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.Token;
+import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.WatchKey;
 import io.ibid.runtime.logging.Excerpt;
-import io.ibid.web.engine.Call;
-import io.ibid.web.engine.Calls;
 import java.util.HashMap;
 import java.util.Map;
 

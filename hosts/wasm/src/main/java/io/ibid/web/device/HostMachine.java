@@ -12,13 +12,20 @@ import java.util.Map;
  *
  * @param description {@code name}, {@code os}, {@code platform} and {@code cores}, as the page has found them
  */
-record HostMachine(Value.Struct description, DatabaseFolder folder) implements Machine {
-    String name() {
+public record HostMachine(Value.Struct description, DatabaseFolder folder) implements Machine {
+    @Override
+    public String name() {
         return text("name");
     }
 
-    String os() {
+    @Override
+    public String os() {
         return text("os");
+    }
+
+    @Override
+    public String storageKind() {
+        return folder.kind();
     }
 
     @Override

@@ -48,7 +48,7 @@ final class LogUploads {
             return;
         }
         try (Execution report =
-                statement(LogRequest.READ, LogRequest.readArguments(peerKey)).read(() -> {})) {
+                statement(LogRequest.READ, LogRequest.readArguments(peerKey)).read()) {
             LogRequest request = LogRequest.of(report.next());
             if (request != null) {
                 storeArchive(request);

@@ -2,6 +2,7 @@ package io.ibid.web.device;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Timers;
+import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.remote.RemoteRequest;
 import io.ibid.core.remote.RemoteResponse;
@@ -11,11 +12,10 @@ import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.StatementRun;
 import io.ibid.runtime.statement.StatementRunner;
-import io.ibid.web.store.StoreCalls;
 import java.util.function.Consumer;
 
 /** Runs the remote queries of a server, each as one task. They arrive on the sync link, and need no tunnel. */
-record RemoteQueryHandler(StatementRunner runner, Timers timers) implements RequestHandler {
+record RemoteQueryHandler(StatementRunner runner, Timers timers, Procedures procedures) implements RequestHandler {
     @Override
     public Runnable start(RemoteRequest request, Grant requester, Consumer<RemoteResponse> done) {
         return timers.after(0, () -> done.accept(respond(request, requester)))::cancel;
@@ -36,11 +36,11 @@ record RemoteQueryHandler(StatementRunner runner, Timers timers) implements Requ
         }
     }
 
-    private static Execution read(StatementRun run) {
+    private Execution read(StatementRun run) {
         try {
             return run.kind().needs() == StatementKind.Needs.PROCEDURES
-                    ? run.finish(run.call(StoreCalls::refuseSupportBundle), 0)
-                    : run.read(() -> {});
+                    ? run.finish(run.call(procedures), 0)
+                    : run.read();
         } catch (RuntimeException | Error e) {
             run.fail(e);
             throw e;

@@ -13,11 +13,9 @@ import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.value.Value;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.SealedBlobs;
 import io.ibid.runtime.login.LoginStore;
-import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -145,15 +143,8 @@ public final class DatabaseFolder implements AutoCloseable {
         return new VolumeLogins(new SmallFile(volume, "last_logout", cipher));
     }
 
-    public void register(Calls calls) {
-        calls.register(
-                "storage.status",
-                call -> call.reply(Value.Struct.builder()
-                        .put("kind", Value.of(files.kind()))
-                        .put("usedBytes", Value.of(usedBytes()))
-                        .put("storeBytes", Value.of(storeBytes()))
-                        .put("attachmentBytes", Value.of(attachmentBytes()))
-                        .build()));
+    public String kind() {
+        return files.kind();
     }
 
     public long storeBytes() {

@@ -1,4 +1,4 @@
-/** The single thread of a worker ({@link Loop}), and the calls of its pages ({@link Calls}). */
+/** The single thread of a worker: {@link Loop}. */
 @NullMarked
 package io.ibid.web.engine;
 

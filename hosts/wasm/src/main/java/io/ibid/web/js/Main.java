@@ -3,10 +3,10 @@ package io.ibid.web.js;
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
-import io.ibid.web.Engine;
+import io.ibid.runtime.calls.Calls;
+import io.ibid.web.WasmHost;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.disk.VolumeDeletion;
-import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.teavm.jso.typedarrays.Uint8Array;
  * The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order.
  */
 public final class Main {
-    private record Running(Calls calls, Engine engine) {}
+    private record Running(Calls calls, WasmHost engine) {}
 
     private static @Nullable Running running;
 
@@ -33,7 +33,7 @@ public final class Main {
             Value.Struct options = (Value.Struct) Cbor.decodeAny(JsBytes.toJava(optionsCbor));
             running = new Running(
                     calls,
-                    new Engine(
+                    new WasmHost(
                             loop,
                             calls,
                             new JsFiles(host.getFiles()),

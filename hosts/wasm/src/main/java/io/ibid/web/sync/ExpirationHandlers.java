@@ -4,7 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.login.HandlerDeadline;
 import io.ibid.peer.transport.login.LoginState;
-import io.ibid.web.engine.Call;
+import io.ibid.runtime.calls.Call;
 import io.ibid.web.engine.Loop;
 import java.time.Duration;
 import java.util.ArrayList;

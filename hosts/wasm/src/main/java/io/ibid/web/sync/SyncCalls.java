@@ -4,18 +4,15 @@ import io.ibid.core.database.Database;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.login.KeptLogins;
 import io.ibid.peer.transport.login.LoginProtocol;
 import io.ibid.peer.transport.tls.EncodedCredential;
+import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginStore;
-import io.ibid.runtime.sync.Subscription;
-import io.ibid.web.engine.Call;
-import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
-import io.ibid.web.store.Arguments;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,9 +73,9 @@ public final class SyncCalls implements Links {
     public void register(Calls calls) {
         calls.register("sync.start", this::start);
         calls.register("sync.configure", this::configure);
-        calls.register("sync.subscribe", this::subscribe);
+
         calls.register("sync.reconnect", this::reconnect);
-        new StatusWatches(loop, database.sync()).register(calls);
+
         Authentication user = auth;
         if (user != null) {
             user.register(calls);
@@ -205,13 +202,6 @@ public final class SyncCalls implements Links {
             }
         }
         return wanted;
-    }
-
-    private void subscribe(Call call) {
-        String text = call.text("query");
-        SubscriptionQuery query =
-                SubscriptionQuery.prepare(text, database.settings().options(), Arguments.of(call));
-        call.onCancel(Subscription.open(database.sync().subscriptions(), Runnable::run, query, text)::close);
     }
 
     /** The browser is online again. */

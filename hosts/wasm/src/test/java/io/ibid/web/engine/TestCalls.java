@@ -3,6 +3,7 @@ package io.ibid.web.engine;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.calls.Calls;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -22,10 +22,10 @@ class StatementWarningsTest {
         try {
             StatementWarnings warnings = new StatementWarnings();
             List<Warning> two = List.of(new Warning(null, "this"), new Warning(null, "that"));
-            warnings.tell("SELECT 1", List.of());
-            warnings.tell("SELECT 1", two);
-            warnings.tell("SELECT 1", two);
-            warnings.tell("x".repeat(1_000), List.of(new Warning(null, "long")));
+            warnings.log("SELECT 1", List.of());
+            warnings.log("SELECT 1", two);
+            warnings.log("SELECT 1", two);
+            warnings.log("x".repeat(1_000), List.of(new Warning(null, "long")));
             assertThat(lines.list)
                     .extracting(line -> line.getLevel() + " " + line.getFormattedMessage())
                     .containsExactly(

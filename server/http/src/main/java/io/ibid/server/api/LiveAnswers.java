@@ -4,8 +4,8 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
 
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Deadline;

@@ -35,7 +35,7 @@ public final class PresenceHandler {
                 database.options().server() ? List.of() : mesh.connections());
         List<Peer> remote = database.options().server()
                 ? devices(database, mesh)
-                : PresenceJson.others(mesh, database.sync().identityMetadata());
+                : PresenceJson.others(mesh, database.sync().identityMetadata(), System.currentTimeMillis());
         exchange.send(
                 200, Format.JSON.mediaType(), PresenceJson.graph(local, remote).getBytes(StandardCharsets.UTF_8));
     }
@@ -51,7 +51,7 @@ public final class PresenceHandler {
             devices.put(text(row, "_id"), device(row, identityMetadata));
         }
         PeerKey server = PeerKey.parse(database.peerKey());
-        for (Peer peer : PresenceJson.others(mesh, identityMetadata)) {
+        for (Peer peer : PresenceJson.others(mesh, identityMetadata, System.currentTimeMillis())) {
             if (peer.description() != null) {
                 devices.put(peer.key(), peer.withoutConnectionTo(server));
             }

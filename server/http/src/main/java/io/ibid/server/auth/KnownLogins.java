@@ -6,7 +6,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.sync.KnownDevice;
+import io.ibid.runtime.sync.KnownDevice;
 import io.ibid.runtime.version.Release;
 import java.util.ArrayList;
 import java.util.HashSet;

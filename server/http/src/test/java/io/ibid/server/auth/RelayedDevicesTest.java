@@ -137,10 +137,12 @@ final class RelayedDevicesTest {
         assertThat(shown.path("isConnectedToDittoServer").asBoolean()).isFalse();
         assertThat(get("/presence").toString()).doesNotContain("WebSocket");
 
-        Wait.until(() -> PresenceJson.others(kitchen.mesh().graph(), key -> Value.Struct.EMPTY).stream()
-                .map(PresenceJson::peer)
-                .anyMatch(json -> json.contains("\"isConnectedToDittoServer\":true")
-                        && json.contains("\"identityServiceMetadata\":{\"shop\":\"gateway\"}")));
+        Wait.until(() ->
+                PresenceJson.others(kitchen.mesh().graph(), key -> Value.Struct.EMPTY, System.currentTimeMillis())
+                        .stream()
+                        .map(PresenceJson::peer)
+                        .anyMatch(json -> json.contains("\"isConnectedToDittoServer\":true")
+                                && json.contains("\"identityServiceMetadata\":{\"shop\":\"gateway\"}")));
         JsonNode fromKitchen = JSON.readTree(Json.write(kitchen.mesh().document(false)));
         assertThat(entry(fromKitchen.path("nodes"), kitchen).path("serverHops").asInt())
                 .isEqualTo(3);

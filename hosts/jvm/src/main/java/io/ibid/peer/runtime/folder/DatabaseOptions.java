@@ -6,6 +6,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.DatabaseConfigs;
 import io.ibid.runtime.encryption.EncryptionKey;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,39 +1,39 @@
 package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.database.Database;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryUse;
-import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.execution.Settings;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.peer.runtime.sync.SyncControl;
-import io.ibid.peer.runtime.thread.Loop;
-import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.IndexChanges;
 import io.ibid.runtime.statement.StatementRun;
-import java.util.function.Function;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the statements about the database itself: its parameters, indexes and support bundles. Any thread but the
  * loop's.
  */
 public final class Administration {
+    /** A wait for an index checks this often whether its statement was cancelled. */
+    private static final long CHECK_MS = 10;
+
+    private final Engine engine;
     private final Database database;
     private final Settings settings;
-    private final Loop loop;
     private final SyncControl sync;
-    private final Function<Caller, Procedures> procedures;
 
-    public Administration(
-            Database database,
-            Settings settings,
-            Loop loop,
-            SyncControl sync,
-            Function<Caller, Procedures> procedures) {
-        this.procedures = procedures;
-        this.database = database;
+    public Administration(Engine engine, Settings settings, SyncControl sync) {
+        this.engine = engine;
+        this.database = engine.database();
         this.settings = settings;
-        this.loop = loop;
         this.sync = sync;
     }
 
@@ -54,9 +54,33 @@ public final class Administration {
                 }
                 yield result;
             }
-            case PROCEDURES -> run.call(procedures.apply(run.options().caller()));
-            case SCHEMA, ADVISED_SCHEMA -> run.changeIndexes(new IndexStatements(database, loop, run.limits()));
+            case PROCEDURES -> run.call(engine.host().procedures(run.options().caller()));
+            case SCHEMA, ADVISED_SCHEMA -> changeIndexes(run);
             case SOURCE, TARGET -> throw new AssertionError(run.kind() + " is about documents");
         };
+    }
+
+    private Result changeIndexes(StatementRun run) {
+        try (IndexChanges changes = new IndexChanges(database, run)) {
+            CountDownLatch applied = new CountDownLatch(1);
+            engine.loop().execute(() -> changes.apply(applied::countDown));
+            return changes.result(await(applied, run.limits()));
+        }
+    }
+
+    /** Returns null once the latch is open, or the reason why the statement must stop waiting. The build continues then. */
+    private static @Nullable IbidException await(CountDownLatch applied, Limits limits) {
+        try {
+            while (!applied.await(CHECK_MS, TimeUnit.MILLISECONDS)) {
+                limits.check();
+            }
+            return null;
+        } catch (IbidException cancelled) {
+            return cancelled;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new IbidException(
+                    ErrorCode.QUERY_EXECUTION, "Interrupted while waiting for an index to be built", e);
+        }
     }
 }

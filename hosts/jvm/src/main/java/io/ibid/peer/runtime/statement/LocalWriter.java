@@ -8,6 +8,7 @@ import io.ibid.core.store.decision.Decision;
 import io.ibid.peer.runtime.thread.FsyncExecutor;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.runtime.statement.Lease;
+import io.ibid.runtime.statement.Thrown;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -14,23 +14,26 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.peer.platform.Host;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
-import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.Lease;
 import io.ibid.runtime.statement.ResourceShare;
-import io.ibid.runtime.statement.Rights;
+import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementLimits;
 import io.ibid.runtime.statement.StatementRun;
 import io.ibid.runtime.statement.StatementRunner;
+import io.ibid.runtime.statement.Thrown;
 import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -40,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the statements and transactions of one open database, in the calling thread. Any thread but the loop's. */
 public final class Statements {
+    /** A wait for a salvage checks this often whether the database has closed. */
+    private static final long CLOSE_CHECK_MS = 100;
+
     private final Database database;
     private final Loop loop;
     private final LocalWriter writer;
@@ -47,29 +53,24 @@ public final class Statements {
     private final InFlight calls;
     private final Supplier<IbidException> closedError;
     private final StatementRunner runner;
+    private final SalvageRetry salvageRetry;
     private final ThreadLocal<Boolean> inTransaction = ThreadLocal.withInitial(() -> false);
 
     public Statements(
-            Database database,
+            Engine engine,
             Loop loop,
             LocalWriter writer,
             Administration administration,
             InFlight calls,
-            Supplier<IbidException> closedError,
-            Rights rights) {
-        this.database = database;
+            Supplier<IbidException> closedError) {
+        this.database = engine.database();
         this.loop = loop;
         this.writer = writer;
         this.administration = administration;
         this.calls = calls;
         this.closedError = closedError;
-        String heapOption = Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "-Xmx";
-        this.runner = new StatementRunner(database, rights, StatementThread::prepare, heapOption);
-    }
-
-    /** What the running statements have taken together, bytes. */
-    public long memoryBytes() {
-        return runner.memoryBytes();
+        this.runner = engine.runner();
+        this.salvageRetry = engine.salvageRetry();
     }
 
     public Statement prepare(String text, ExecuteOptions how) {
@@ -88,7 +89,7 @@ public final class Statements {
 
     private Execution execute(StatementRun run) {
         return switch (run.kind().needs()) {
-            case SOURCE -> read(run);
+            case SOURCE -> run.read();
             case TARGET -> mutate(run);
             case SETTINGS, SCHEMA, ADVISED_SCHEMA, PROCEDURES -> administer(run);
         };
@@ -156,23 +157,36 @@ public final class Statements {
 
     /** Runs a prepared SELECT on the newest published snapshot. */
     public Execution read(Statement statement, Value.Struct arguments, ExecuteOptions how) {
-        return read(runner.rerun(statement, arguments, how));
+        return runner.rerun(statement, arguments, how).read();
     }
 
-    private Execution read(StatementRun run) {
-        StatementLimits limits = run.limits();
-        calls.enter(closedError);
-        ResourceShare.Turn turn = limits.follow(run.options().share().beginRead());
-        Runnable leave = () -> {
-            turn.close();
-            calls.exit();
-        };
+    /** Runs a statement and reads its whole result. If that meets damage, it runs once more after the device's salvage. */
+    public <T> T repeatAfterSalvage(Supplier<T> statement) {
         try {
-            return run.read(leave);
-        } catch (Throwable e) {
-            leave.run();
-            throw e;
+            return statement.get();
+        } catch (RuntimeException failure) {
+            // The salvage would wait for the transaction of the calling thread.
+            if (!salvageRetry.appliesTo(failure) || isPartOfTransaction() || !awaitSalvage()) {
+                throw failure;
+            }
+            return statement.get();
         }
+    }
+
+    private boolean awaitSalvage() {
+        BlockingQueue<Boolean> outcome = new LinkedBlockingQueue<>();
+        salvageRetry.afterSalvage(outcome::add);
+        try {
+            while (!calls.isClosed()) {
+                Boolean isWhole = outcome.poll(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS);
+                if (isWhole != null) {
+                    return isWhole;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
     }
 
     private Execution administer(StatementRun run) {

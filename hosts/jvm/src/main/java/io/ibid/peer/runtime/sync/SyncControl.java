@@ -6,8 +6,6 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.Candidate;
-import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
@@ -37,7 +35,6 @@ import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.ConnectionQuestion;
 import io.ibid.runtime.sync.LanStatus;
 import io.ibid.runtime.sync.PublishedLogin;
-import io.ibid.runtime.sync.Subscription;
 import io.ibid.runtime.sync.SyncState;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -603,12 +600,6 @@ public final class SyncControl implements SyncState {
     /** Sets the longest delay between two attempts to dial an address; 0 restores the built-in backoff. */
     public void setRetryIntervalMs(long intervalMs) {
         loop.execute(() -> database.sync().setRetryIntervalMs(intervalMs));
-    }
-
-    /** @throws IbidException {@code query/unsupported} when other peers could not accept the subscription */
-    public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
-        return Subscription.open(
-                database.sync().subscriptions(), loop, SubscriptionQuery.prepare(text, options, arguments), text);
     }
 
     private void closeListeners() {

@@ -16,6 +16,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.Lease;
+import io.ibid.runtime.statement.Thrown;
 import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
 import io.ibid.testkit.LogLines;

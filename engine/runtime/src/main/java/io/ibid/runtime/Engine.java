@@ -1,0 +1,159 @@
+package io.ibid.runtime;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.device.CollectionSizes;
+import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.device.ProcessInfo;
+import io.ibid.runtime.device.SystemInfo;
+import io.ibid.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.runtime.observer.Observers;
+import io.ibid.runtime.remote.ReachablePeers;
+import io.ibid.runtime.statement.Rights;
+import io.ibid.runtime.statement.SalvageRetry;
+import io.ibid.runtime.statement.StatementRunner;
+import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.Mesh;
+import io.ibid.runtime.sync.Subscription;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+
+/**
+ * One open database, without threads, files or sockets. This class only connects the parts and stops them in order. An
+ * {@link EngineHost} supplies the effects. Java uses the parts directly, and every other language uses them through
+ * {@code io.ibid.runtime.calls}.
+ *
+ * <p>The host constructs the engine before its loop runs, and then runs {@link #start} on the loop. Any thread may call
+ * the getters; each part states its own confinement.
+ */
+public final class Engine {
+    private static final Logger LOG = Logs.of(Engine.class);
+
+    private final EngineHost host;
+    private final Executor loop;
+    private final ConnectionGate gate;
+    private final Env env;
+    private final Database database;
+    private final StatementRunner runner;
+    private final SalvageRetry salvageRetry;
+    private final Observers observers;
+    private final Mesh mesh;
+    private final SystemInfo systemInfo;
+
+    /** Opens or creates the database in the host's storage, and blocks while it reads that. */
+    public Engine(EngineHost host) {
+        this.host = host;
+        this.loop = host.loop();
+        Env effects = host.env();
+        this.gate = new ConnectionGate(effects.links(), effects.timers(), loop);
+        this.env = effects.withLinks(gate);
+        DatabaseConfig config = host.config();
+        boolean isServer = config.sync().isServer();
+        this.database = new Database(env, config);
+        this.runner = new StatementRunner(database, new Rights(isServer, host.isInMemory()), host);
+        this.salvageRetry = new SalvageRetry(database.damageWatch(), env.timers());
+        this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
+        this.mesh = new Mesh(database, loop);
+        this.systemInfo = registerSystemCollections(isServer);
+    }
+
+    private SystemInfo registerSystemCollections(boolean isServer) {
+        Machine machine = host.machine();
+        SystemInfo info =
+                new SystemInfo(database, machine, () -> host.syncState().listening());
+        List.of(
+                        info,
+                        host.logs(),
+                        new ReachablePeers(database),
+                        new CollectionSizes(database),
+                        new SyncDiagnosis(database, host::syncState, isServer, host.remedies()))
+                .forEach(database.store()::register);
+        new ProcessInfo(database, machine, env.durable()::syncs, runner::memoryBytes, host::syncState).register();
+        return info;
+    }
+
+    /** Starts the background work. Loop only. */
+    public void start() {
+        database.indexing().resume();
+    }
+
+    /** Returns the core, whose methods name the threads that may use them. */
+    public Database database() {
+        return database;
+    }
+
+    public EngineHost host() {
+        return host;
+    }
+
+    public Env env() {
+        return env;
+    }
+
+    public Executor loop() {
+        return loop;
+    }
+
+    /** Returns the gate through which the host must pass each link that it accepts. */
+    public ConnectionGate gate() {
+        return gate;
+    }
+
+    public StatementRunner runner() {
+        return runner;
+    }
+
+    public SalvageRetry salvageRetry() {
+        return salvageRetry;
+    }
+
+    public Observers observers() {
+        return observers;
+    }
+
+    public Mesh mesh() {
+        return mesh;
+    }
+
+    public SystemInfo systemInfo() {
+        return systemInfo;
+    }
+
+    /**
+     * Asks remote peers for the documents that a query selects. Any thread.
+     *
+     * @throws IbidException {@code query/unsupported} for anything but {@code SELECT * FROM c [WHERE condition]}
+     */
+    public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
+        return Subscription.open(
+                database.sync().subscriptions(), loop, SubscriptionQuery.prepare(text, options, arguments), text);
+    }
+
+    /** Applies the parameters that ALTER SYSTEM has changed. Loop only. */
+    public void onParametersChanged() {
+        database.parametersChanged();
+    }
+
+    /**
+     * Handles a failure that a task of the loop has thrown. Unless a read has failed, an invariant is broken, so the
+     * database rejects all further writes. Loop only.
+     */
+    public void onTaskFailed(Throwable cause) {
+        if (!database.readFailures().recoverFrom(cause)) {
+            LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
+            database.writer().makeReadOnly(cause);
+        }
+    }
+
+    /** Stops the background work. The host then ends its loop, and closes the {@link #database}. Loop only. */
+    public void stop() {
+        database.indexing().stop();
+        database.liveQueries().stop();
+    }
+}

@@ -1,0 +1,56 @@
+package io.ibid.runtime;
+
+import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.Env;
+import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.diagnosis.Cause;
+import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.statement.StatementHost;
+import io.ibid.runtime.sync.SyncState;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/**
+ * Supplies an {@link Engine} with everything that needs threads, files or sockets. The JVM, the Wasm module and the
+ * simulator each implement it. The defaults suit a host that has one thread. Any thread may call these methods.
+ */
+public interface EngineHost extends StatementHost {
+    /** Returns the effects that the core uses. The engine lets the application approve the links that they dial. */
+    Env env();
+
+    /** Returns the serial executor to which the engine's state is confined. Any thread may post a task to it. */
+    Executor loop();
+
+    DatabaseConfig config();
+
+    Machine machine();
+
+    /** Returns the state of the host's transports. The engine first calls this after its constructor has returned. */
+    SyncState syncState();
+
+    /** Returns the rows of {@code system:logs}. */
+    SystemCollection logs();
+
+    /** Returns the functions of EXECUTE FUNCTION. They may block, so the engine calls them off the loop. */
+    Procedures procedures(Caller caller);
+
+    /** Returns whether the application has asked for a database that is gone once it is closed. */
+    default boolean isInMemory() {
+        return false;
+    }
+
+    /** Returns the remedies of {@code system:sync_diagnosis} that replace those for the command line. */
+    default Map<Cause, String> remedies() {
+        return Map.of();
+    }
+
+    /** Returns the executor that evaluates the query of one new observer, and calls its listener. */
+    default Executor observerExecutor() {
+        return loop();
+    }
+
+    /** Passes a failure that the application has not handled to the platform's handler. The engine has logged it. */
+    default void reportUnhandled(Throwable failure) {}
+}

@@ -1,0 +1,213 @@
+package io.ibid.runtime.calls;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/** Routes the calls of pages to their handlers, and tracks those that have not ended. Loop only. */
+public final class Calls {
+    /** The memory of one call's arguments: a quarter of the heap that the engine plans with. */
+    private static final long PARSED_BYTES_MAX = 256 << 20;
+
+    private static final Logger LOG = Logs.of(Calls.class);
+
+    /** The kind of a message to a page. JavaScript sees the ordinal. */
+    public enum Kind {
+        REPLY,
+        ERROR,
+        EVENT
+    }
+
+    /** Carries messages to pages. */
+    public interface Outbox {
+        void post(String client, long id, Kind kind, byte[] cbor);
+    }
+
+    private record Key(String client, long id) {}
+
+    private final Outbox outbox;
+    private final Map<String, Consumer<Call>> handlers = new HashMap<>();
+    private final Map<Key, OpenCall> open = new LinkedHashMap<>();
+    private final List<Consumer<String>> disconnectListeners = new ArrayList<>();
+
+    public Calls(Outbox outbox) {
+        this.outbox = outbox;
+    }
+
+    /** What the handler throws fails the call. */
+    public void register(String method, Consumer<Call> handler) {
+        if (handlers.put(method, handler) != null) {
+            throw new AssertionError("two handlers for " + method);
+        }
+    }
+
+    /** Wraps the handler of a call. The interceptor either answers the call itself, or runs its second argument. */
+    public void intercept(String method, BiConsumer<Call, Runnable> interceptor) {
+        Consumer<Call> handler = Objects.requireNonNull(handlers.get(method), method);
+        handlers.put(method, call -> interceptor.accept(call, () -> handler.accept(call)));
+    }
+
+    /** The listener gets each client that has closed or frozen, after its calls were cancelled. */
+    public void onDisconnect(Consumer<String> listener) {
+        disconnectListeners.add(listener);
+    }
+
+    /** Starts a call, unless it is running already. */
+    public void start(String client, long id, String method, byte[] arguments) {
+        OpenCall call = new OpenCall(new Key(client, id));
+        if (open.putIfAbsent(call.key, call) != null) {
+            return;
+        }
+        try {
+            Consumer<Call> handler = handlers.get(method);
+            if (handler == null) {
+                throw new IbidException(
+                        ErrorCode.SDK_UNSUPPORTED,
+                        "The tab that runs the database does not know the call " + method + ". Reload all tabs.");
+            }
+            call.arguments = decode(arguments);
+            handler.accept(call);
+        } catch (RuntimeException | Error e) {
+            call.fail(e);
+        }
+    }
+
+    /** Decodes arguments that a page has encoded. */
+    public static Value.Struct decode(byte[] arguments) {
+        try {
+            return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX))
+                            instanceof Value.Struct struct
+                    ? struct
+                    : Value.Struct.EMPTY;
+        } catch (MalformedException e) {
+            throw new IbidException(ErrorCode.VALIDATION, "Invalid arguments: " + e.getMessage(), e);
+        }
+    }
+
+    public void cancel(String client, long id) {
+        OpenCall call = open.get(new Key(client, id));
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
+    /** Cancels the calls of a client. One that was frozen may come back, and send them again. */
+    public void disconnect(String client) {
+        for (OpenCall call : List.copyOf(open.values())) {
+            if (call.client().equals(client)) {
+                call.cancel();
+            }
+        }
+        disconnectListeners.forEach(listener -> listener.accept(client));
+    }
+
+    /** Cancels all calls without a message. Their clients send them again to the next leader. */
+    public void cancelAll() {
+        List.copyOf(open.values()).forEach(OpenCall::cancel);
+    }
+
+    /** A failure as pages get it: {@code {code, message}}. */
+    public static Value.Struct describe(Throwable cause) {
+        if (cause instanceof IbidException known) {
+            return error(known.code().text(), String.valueOf(known.getMessage()));
+        }
+        LOG.error("A call failed unexpectedly", cause);
+        return error("internal", cause.toString());
+    }
+
+    private static Value.Struct error(String code, String message) {
+        return Value.Struct.builder()
+                .put("code", Value.of(code))
+                .put("message", Value.of(message))
+                .build();
+    }
+
+    private enum Phase {
+        OPEN,
+        ANSWERED,
+        CANCELLED
+    }
+
+    private final class OpenCall implements Call {
+        private final Key key;
+        private final List<Runnable> cancelActions = new ArrayList<>(0);
+        private Value.Struct arguments = Value.Struct.EMPTY;
+        private volatile Phase phase = Phase.OPEN;
+
+        OpenCall(Key key) {
+            this.key = key;
+        }
+
+        @Override
+        public String client() {
+            return key.client();
+        }
+
+        @Override
+        public long id() {
+            return key.id();
+        }
+
+        @Override
+        public Value.Struct arguments() {
+            return arguments;
+        }
+
+        @Override
+        public void reply(Value result) {
+            send(Kind.REPLY, result);
+        }
+
+        @Override
+        public void fail(Throwable cause) {
+            send(Kind.ERROR, describe(cause));
+        }
+
+        @Override
+        public void emit(Value event) {
+            send(Kind.EVENT, event);
+        }
+
+        private void send(Kind kind, Value value) {
+            if (phase != Phase.OPEN) {
+                return;
+            }
+            byte[] cbor = Cbor.encode(value);
+            if (kind != Kind.EVENT) {
+                phase = Phase.ANSWERED;
+                open.remove(key);
+            }
+            outbox.post(key.client(), key.id(), kind, cbor);
+        }
+
+        @Override
+        public void onCancel(Runnable action) {
+            if (phase == Phase.CANCELLED) {
+                action.run();
+            } else {
+                cancelActions.add(action);
+            }
+        }
+
+        void cancel() {
+            if (phase == Phase.OPEN) {
+                phase = Phase.CANCELLED;
+                open.remove(key);
+                cancelActions.forEach(Runnable::run);
+            }
+        }
+    }
+}

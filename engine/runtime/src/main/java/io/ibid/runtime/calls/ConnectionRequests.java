@@ -1,0 +1,73 @@
+package io.ibid.runtime.calls;
+
+import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
+
+import io.ibid.core.env.Env;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.PresenceJson;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Lets a page's connection request handler approve each connection. Of several pages, the last to set a handler
+ * decides.
+ */
+final class ConnectionRequests {
+    private final Env env;
+    private final ConnectionGate gate;
+    private final List<Call> handlers = new ArrayList<>();
+    /** The keys are random, because a page sends its decision again to a new leader. */
+    private final Map<Long, Consumer<Boolean>> undecided = new HashMap<>();
+
+    ConnectionRequests(Engine engine) {
+        this.env = engine.env();
+        this.gate = engine.gate();
+    }
+
+    void register(Calls calls) {
+        calls.register("presence.connectionRequests", this::addHandler);
+        calls.register("presence.decide", this::decide);
+    }
+
+    private void addHandler(Call watch) {
+        handlers.add(watch);
+        gate.ask(this::ask);
+        watch.onCancel(() -> {
+            handlers.remove(watch);
+            if (handlers.isEmpty()) {
+                gate.ask(null);
+            }
+        });
+    }
+
+    private void ask(String peerKey, String transport, String metadata, Consumer<Boolean> decision) {
+        if (handlers.isEmpty()) { // removed between the dial and the HELLO
+            decision.accept(true);
+            return;
+        }
+        long id = env.randomness().below(Integer.MAX_VALUE);
+        undecided.put(id, decision);
+        env.timers().after(CONNECTION_APPROVAL_MS.value(), () -> undecided.remove(id));
+        Value request = Value.Struct.builder()
+                .put("id", Value.of(id))
+                .put("peerKey", Value.of(peerKey))
+                .put("connectionType", Value.of(PresenceJson.connectionType(transport)))
+                .put("metadata", Value.of(Json.write(PresenceJson.metadata(metadata))))
+                .build();
+        handlers.getLast().emit(request);
+    }
+
+    private void decide(Call request) {
+        Consumer<Boolean> decision = undecided.remove(request.integer("id"));
+        if (decision != null) {
+            decision.accept(request.flag("isAllowed"));
+        }
+        request.reply(Value.NULL);
+    }
+}

@@ -1,0 +1,24 @@
+package io.ibid.runtime.calls;
+
+import io.ibid.core.env.Offload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Computes a value off the loop. */
+final class Offloaded {
+    private Offloaded() {}
+
+    /** Runs the work off the loop, and then exactly one of the two callbacks on the loop. */
+    static <T> void run(Offload offload, Supplier<T> work, Consumer<T> done, Consumer<Throwable> failed) {
+        List<T> result = new ArrayList<>(1);
+        offload.run(() -> result.add(work.get()), failure -> {
+            if (failure == null) {
+                done.accept(result.get(0));
+            } else {
+                failed.accept(failure);
+            }
+        });
+    }
+}

@@ -1,0 +1,95 @@
+package io.ibid.runtime.calls;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes results for pages. Rows travel in parts, each a message of its own, so that no task of a page is long. A part
+ * is a byte string of rows, each as four bytes of length and its CBOR. Every message has {@code part}, which counts
+ * from 0, and {@code rows}.
+ */
+public final class Replies {
+    static final int PART_BYTES = 128 << 10;
+
+    private Replies() {}
+
+    /** Sends all parts but the last as events, and returns the last. */
+    static Value.Struct stream(Call call, List<ResultRow> rows) {
+        return split(rows, call::emit);
+    }
+
+    private static Value.Struct split(List<ResultRow> rows, Consumer<Value> fullParts) {
+        ByteWriter part = new ByteWriter();
+        ByteWriter cbor = new ByteWriter();
+        int index = 0;
+        for (ResultRow row : rows) {
+            if (part.size() >= PART_BYTES) {
+                fullParts.accept(message(index++, part));
+                part.clear();
+            }
+            Cbor.write(cbor.clear(), row.value());
+            part.fixed32(cbor.size()).bytes(cbor, 0, cbor.size());
+        }
+        return message(index, part);
+    }
+
+    private static Value.Struct message(int index, ByteWriter rows) {
+        return Value.Struct.builder()
+                .put("part", Value.of(index))
+                .put("rows", new Value.Binary(rows.toByteArray()))
+                .build();
+    }
+
+    /** A whole result, to be sent later. {@code ids} has the CBOR of the ids that a mutation wrote. */
+    static Value.Struct of(Result result) {
+        List<Value> earlier = new ArrayList<>();
+        Value.Struct reply = split(result.rest(), earlier::add);
+        if (result.kind().isMutation()) {
+            reply = reply.with("ids", new Value.Binary(Cbor.encode(new Value.Array(result.mutatedIds()))));
+        }
+        return earlier.isEmpty() ? reply : reply.with("earlier", new Value.Array(earlier));
+    }
+
+    /** A failure, to be sent later. */
+    public static Value.Struct of(Throwable failure) {
+        return Calls.describe(failure);
+    }
+
+    /** Returns the commit that must be durable before a reply may be sent. */
+    public static long commitOf(Value.Struct reply) {
+        return reply.get("commit") instanceof Value.Int commit ? commit.value() : 0;
+    }
+
+    static void send(Call call, Value.Struct reply) {
+        Throwable failure = failureOf(reply);
+        if (failure != null) {
+            call.fail(failure);
+        } else if (reply.get("earlier") instanceof Value.Array earlier) {
+            earlier.elements().forEach(call::emit);
+            call.reply(reply.with("earlier", Value.NULL));
+        } else {
+            call.reply(reply);
+        }
+    }
+
+    private static @Nullable Throwable failureOf(Value.Struct reply) {
+        if (!(reply.get("message") instanceof Value.Text message)) {
+            return null;
+        }
+        for (ErrorCode code : ErrorCode.values()) {
+            if (reply.get("code").equals(Value.of(code.text()))) {
+                return new IbidException(code, message.value());
+            }
+        }
+        return new IllegalStateException(message.value());
+    }
+}

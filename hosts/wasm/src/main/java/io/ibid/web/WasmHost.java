@@ -1,0 +1,214 @@
+package io.ibid.web;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Links;
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryBudget;
+import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.storage.file.DamagedFileException;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.DatabaseConfigs;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.EngineHost;
+import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.diagnosis.Cause;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.sync.SyncState;
+import io.ibid.web.device.DeviceCalls;
+import io.ibid.web.device.EngineLog;
+import io.ibid.web.device.HostMachine;
+import io.ibid.web.device.ServerOnlySync;
+import io.ibid.web.disk.DatabaseFolder;
+import io.ibid.web.disk.HostCrypto;
+import io.ibid.web.disk.HostFiles;
+import io.ibid.web.engine.Loop;
+import io.ibid.web.engine.RestingExecutor;
+import io.ibid.web.sync.Network;
+import io.ibid.web.sync.SyncCalls;
+import io.ibid.web.tabs.TabFailover;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Runs an {@link Engine} and its calls on the single thread of a worker. */
+public final class WasmHost implements EngineHost {
+    private static final Logger LOG = Logs.of(WasmHost.class);
+
+    /** The size of heap from which the memory budget is derived. A worker cannot ask for its real limit. */
+    private static final long HEAP_BYTES = 1L << 30;
+
+    /** The usual remedies of these causes name options of the command line. */
+    private static final Map<Cause, String> REMEDIES = Map.of(
+            Cause.NO_TRANSPORT,
+            "Configure { mode: 'server', url }, since browsers and Node sync through a server only.",
+            Cause.NO_CREDENTIAL,
+            "Call auth.login in the expiration handler.",
+            Cause.LOGIN_REJECTED,
+            "Check the token and the provider that the app passes to auth.login.",
+            Cause.OTHER_DATABASE,
+            "Give DittoConfig the id of a database that the server has (--database).",
+            Cause.WRONG_ADDRESS,
+            "Give DittoConfig the URL of the server's HTTP port, such as https://host:4080.",
+            Cause.CONNECTION_DENIED,
+            "Allow the page's origin with the server's --cors-origin, and check the URL and the connection request handler.",
+            Cause.UNTRUSTED_SERVER,
+            "Give the server a trusted certificate for the name in the URL. In Node, serverCaFile trusts a private CA.");
+
+    private final Loop loop;
+    private final HostFiles files;
+    private final EngineLog log = new EngineLog();
+    private final Parameters parameters;
+    private final DatabaseFolder folder;
+    private final Machine machine;
+    private final Engine engine;
+    private final EngineCalls engineCalls;
+    private final SyncCalls sync;
+
+    /** @param options what the page has configured, such as {@code databaseID} */
+    public WasmHost(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, Value.Struct options) {
+        this.loop = loop;
+        this.files = files;
+        Logs.install(log);
+        String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
+        this.parameters = parameters(options);
+        ServerAddress server = serverOf(options);
+        byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
+        this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
+        this.machine = new HostMachine(
+                options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY, folder);
+        try {
+            this.engine = new Engine(this);
+            Database database = engine.database();
+            folder.watch(database);
+            TabFailover tabs = new TabFailover(engine);
+            this.engineCalls = new EngineCalls(engine, calls, tabs);
+            tabs.register(calls);
+            SyncCalls.Device signer = new SyncCalls.Device(
+                    folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
+            this.sync = new SyncCalls(loop, network, database, signer, server);
+            sync.register(calls);
+            new DeviceCalls(engine, log).register(calls);
+            loop.onFailure(engine::onTaskFailed);
+            loop.execute(engine::start);
+        } catch (DamagedFileException damage) {
+            folder.salvage(); // the worker then starts another engine
+            throw damage;
+        }
+    }
+
+    private static @Nullable ServerAddress serverOf(Value.Struct options) {
+        return options.get("connect") instanceof Value.Struct connect
+                        && connect.get("mode").equals(Value.of("server"))
+                        && connect.get("url") instanceof Value.Text(String url)
+                ? ServerAddress.parse(url)
+                : null;
+    }
+
+    private static Parameters parameters(Value.Struct options) {
+        Value.Struct configured =
+                options.get("systemParameters") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
+        Parameters.warnings(configured).forEach(LOG::warn);
+        return new Parameters(false, Map.of(), configured);
+    }
+
+    @Override
+    public Env env() {
+        return new Env(
+                loop,
+                loop,
+                loop,
+                loop,
+                loop,
+                loop.fsyncs(files::confirmExistence),
+                this::dial,
+                folder.deviceKey(),
+                folder.blobs(),
+                folder.durable(),
+                folder.scratch(),
+                folder.memory());
+    }
+
+    private void dial(String address, Links.Dialler dialler) {
+        sync.dial(address, dialler);
+    }
+
+    @Override
+    public Executor loop() {
+        return loop;
+    }
+
+    @Override
+    public DatabaseConfig config() {
+        return DatabaseConfigs.of(folder.identity(), parameters, false, false);
+    }
+
+    @Override
+    public Machine machine() {
+        return machine;
+    }
+
+    @Override
+    public SyncState syncState() {
+        return new ServerOnlySync(engine.database(), sync::isStarted, sync::hasCredential);
+    }
+
+    @Override
+    public SystemCollection logs() {
+        return log;
+    }
+
+    @Override
+    public Procedures procedures(Caller caller) {
+        return metadata -> {
+            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "The JavaScript SDK makes no support bundles");
+        };
+    }
+
+    @Override
+    public Map<Cause, String> remedies() {
+        return REMEDIES;
+    }
+
+    @Override
+    public Executor observerExecutor() {
+        return new RestingExecutor(loop);
+    }
+
+    /** Runs what a page has sent, on the loop and in order. */
+    public void post(Runnable task) {
+        sync.whenReady(() -> loop.execute(task));
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    public Database database() {
+        return engine.database();
+    }
+
+    /** Closes the database, and then runs {@code done}. Loop only. */
+    public void close(Runnable done) {
+        engineCalls.close(() -> {
+            try {
+                loop.close();
+                engine.database().close();
+                folder.close();
+            } finally {
+                done.run();
+            }
+        });
+        engine.stop();
+        engine.database().attachments().close(new IbidException(ErrorCode.STORE_CLOSED, "The database is closed"));
+    }
+}
