@@ -1,7 +1,7 @@
 package io.ibid.cli.admin;
 
-import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
-import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
+import static io.ibid.core.threshold.SyncThreshold.DOCTOR_PATIENCE_MS;
+import static io.ibid.core.threshold.SyncThreshold.DOCTOR_TIMEOUT_MS;
 
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;

@@ -1,6 +1,6 @@
 package io.ibid.cli.options;
 
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -15,7 +15,7 @@ import java.nio.file.Path;
 public final class PermissionsFile {
     /** The maximum size of the file, which leaves space for indentation. */
     private static final int BYTES_MAX =
-            16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
+            16 * (int) TransportThreshold.PERMISSIONS_BYTES.range().production();
 
     private PermissionsFile() {}
 
@@ -25,7 +25,7 @@ public final class PermissionsFile {
             byte[] json = in.readNBytes(BYTES_MAX + 1);
             if (json.length > BYTES_MAX) {
                 throw CommandFailure.failure(subject + " is too large; permissions may take "
-                        + LoginThreshold.PERMISSIONS_BYTES.value() + " bytes");
+                        + TransportThreshold.PERMISSIONS_BYTES.value() + " bytes");
             }
             if (Json.parse(json) instanceof Value.Struct rules) {
                 return rules;

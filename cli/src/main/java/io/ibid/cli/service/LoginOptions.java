@@ -1,7 +1,7 @@
 package io.ibid.cli.service;
 
-import static io.ibid.core.threshold.LoginThreshold.PROVIDER_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
+import static io.ibid.core.threshold.TransportThreshold.PROVIDER_TIMEOUT_MS;
 
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.PermissionsFile;

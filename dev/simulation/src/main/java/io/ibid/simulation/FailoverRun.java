@@ -7,7 +7,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.threshold.Ablation;
-import io.ibid.core.threshold.ReplicationThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.failover.Clients;
@@ -102,7 +102,7 @@ public final class FailoverRun {
      */
     public static Report run(long seed, Ablation ablation, ThresholdCoverage coverage, Consumer<String> listener) {
         Tuning tuning = (seed % 2 == 0 ? Tuning.production() : Tuning.tiny(seed))
-                .with(ReplicationThreshold.LOG_FRAGMENT_BYTES, 100 + Math.floorMod(seed * 131, 900))
+                .with(StoreThreshold.LOG_FRAGMENT_BYTES, 100 + Math.floorMod(seed * 131, 900))
                 .with(ablation)
                 .recordingTo(coverage);
         return RunTuning.run(tuning, () -> new FailoverRun(seed, listener).play(seed));

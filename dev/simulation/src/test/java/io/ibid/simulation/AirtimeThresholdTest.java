@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.mesh.PeerDescription;
-import io.ibid.core.threshold.AirtimeThreshold;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -20,14 +21,14 @@ class AirtimeThresholdTest {
     @Test
     @Tag("slow")
     void both_sides_of_every_threshold_give_the_right_result() {
-        Tuning tuning = Tuning.production().with(AirtimeThreshold.PRESENCE_INTERVAL_MS, 5_000);
+        Tuning tuning = Tuning.production().with(TransportThreshold.PRESENCE_INTERVAL_MS, 5_000);
         try (Tuning.Scope scope = tuning.install()) {
             aNewcomerTakesItsBackfillFromOneNeighbor();
             aStalledBackfillGivesWay();
             restlessMetadataLeavesTheAirToDocuments();
             aReturningNeighborIsRememberedForTenMinutes();
         }
-        assertThat(tuning.coverage().gaps(AirtimeThreshold.values())).isEmpty();
+        assertThat(tuning.coverage().gaps(ThresholdGroup.AIRTIME.members())).isEmpty();
     }
 
     private record Arrival(SimulatedPeer newcomer, SimulatedPeer first, SimulatedPeer second) {}

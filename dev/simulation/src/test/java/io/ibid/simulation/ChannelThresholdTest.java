@@ -21,6 +21,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Release;
@@ -424,7 +425,7 @@ class ChannelThresholdTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void the_tests_above_reach_both_sides_of_every_threshold() {
-        assertThat(COVERAGE.gaps(ChannelThreshold.values())).isEmpty();
+        assertThat(COVERAGE.gaps(ThresholdGroup.CHANNEL.members())).isEmpty();
     }
 
     /** Attachments of slightly different lengths, whose documents have reached all peers. */

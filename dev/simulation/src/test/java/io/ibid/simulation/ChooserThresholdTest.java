@@ -1,10 +1,10 @@
 package io.ibid.simulation;
 
-import static io.ibid.core.threshold.ChooserThreshold.DECLINED_MS;
-import static io.ibid.core.threshold.ChooserThreshold.DETOUR_HOPS;
-import static io.ibid.core.threshold.ChooserThreshold.DIAL_STAGGER_MS;
-import static io.ibid.core.threshold.ChooserThreshold.SOURCE_CANDIDATES;
-import static io.ibid.core.threshold.ChooserThreshold.SUMMARY_TOPICS;
+import static io.ibid.core.threshold.TransportThreshold.DECLINED_MS;
+import static io.ibid.core.threshold.TransportThreshold.DETOUR_HOPS;
+import static io.ibid.core.threshold.TransportThreshold.DIAL_STAGGER_MS;
+import static io.ibid.core.threshold.TransportThreshold.SOURCE_CANDIDATES;
+import static io.ibid.core.threshold.TransportThreshold.SUMMARY_TOPICS;
 import static io.ibid.simulation.MeshLab.SETTLE_MS;
 import static io.ibid.simulation.MeshLab.areLinked;
 import static io.ibid.simulation.MeshLab.database;
@@ -25,7 +25,8 @@ import io.ibid.core.mesh.Presence;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.mesh.SubscriptionSummary;
 import io.ibid.core.mesh.Topic;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
@@ -43,9 +44,9 @@ class ChooserThresholdTest {
     void both_sides_of_every_threshold_give_the_right_result() {
         Tuning tiny = Tuning.production()
                 .with(SUMMARY_TOPICS, 2)
-                .with(ChooserThreshold.SUMMARY_RULE_TERMS, 3)
-                .with(ChooserThreshold.RECORD_RIGHTS, 2)
-                .with(ChooserThreshold.REMEMBERED_LOSSES, 3)
+                .with(TransportThreshold.SUMMARY_RULE_TERMS, 3)
+                .with(TransportThreshold.RECORD_RIGHTS, 2)
+                .with(TransportThreshold.REMEMBERED_LOSSES, 3)
                 .with(SOURCE_CANDIDATES, 3)
                 .with(DIAL_STAGGER_MS, 50)
                 .with(DETOUR_HOPS, 3)
@@ -61,7 +62,7 @@ class ChooserThresholdTest {
             aLinkWithALongDetourStays();
             aDeclinedShortcutIsOfferedAgainLater();
         }
-        assertThat(tiny.coverage().gaps(ChooserThreshold.values())).isEmpty();
+        assertThat(tiny.coverage().gaps(ThresholdGroup.CHOOSER.members())).isEmpty();
     }
 
     private static void aLongSummaryLosesItsFiltersFirst() {
@@ -134,7 +135,7 @@ class ChooserThresholdTest {
                         .withLostLinks(hub.graph())
                         .member(peers.getFirst().peerKey()))
                 .isNull();
-        mesh.lab.run(ChooserThreshold.RECONNECT_MS.value());
+        mesh.lab.run(TransportThreshold.RECONNECT_MS.value());
         assertThat(hub.history().withLostLinks(hub.graph())).isEqualTo(hub.graph());
 
         database(peers.getFirst()).sync().start();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.threshold.Ablation;
-import io.ibid.core.threshold.ReplicationThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -47,7 +47,7 @@ class FailoverRunTest {
         assertThat(eventsOfIntactRuns(1, 48))
                 .contains("two leaders", "deaf", "torn", "power cut", "lost disk", "restore", "truncate", "refusal")
                 .contains("cluster/outcome-unknown", "cluster/unavailable");
-        assertThat(coverage.gaps(ReplicationThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.REPLICATION.members())).isEmpty();
     }
 
     @Test

@@ -10,8 +10,8 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.ContentDeliveryTest.Fixture;
 import io.ibid.simulation.disk.Inspection;
@@ -30,9 +30,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class ReadFailureTest extends SessionFixture {
-    private static final Tuning READS_REACH_FILES = Tuning.production()
-            .with(TableThreshold.BLOCK_CACHE_BYTES, 1 << 10)
-            .with(QueryThreshold.PAGE_CACHE_PAGES, 1);
+    private static final Tuning READS_REACH_FILES =
+            Tuning.production().with(DiskThreshold.BLOCK_CACHE_BYTES, 1 << 10).with(QueryThreshold.PAGE_CACHE_PAGES, 1);
 
     private static FileDisk files(SimulatedPeer peer) {
         return Objects.requireNonNull(peer.files());

@@ -24,8 +24,9 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
@@ -677,7 +678,7 @@ class ReadOnlyRelayTest {
     void both_sides_of_every_threshold_give_the_right_result() {
         ThresholdCoverage coverage = new ThresholdCoverage();
         Tuning tuning = Tuning.production().recordingTo(coverage);
-        for (RelayThreshold threshold : RelayThreshold.values()) {
+        for (Threshold threshold : ThresholdGroup.RELAY.members()) {
             tuning = tuning.with(threshold, 3);
         }
         try (Tuning.Scope scope = tuning.install()) {
@@ -694,7 +695,7 @@ class ReadOnlyRelayTest {
             }
             assertThat(stuck(gateway)).hasSize(3);
         }
-        assertThat(coverage.gaps(RelayThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.RELAY.members())).isEmpty();
     }
 
     /**

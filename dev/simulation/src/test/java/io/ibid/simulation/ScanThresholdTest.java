@@ -10,7 +10,8 @@ import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.mesh.RadioScheduler.Scan;
 import io.ibid.core.mesh.RadioScheduler.Sighting;
-import io.ibid.core.threshold.ScanThreshold;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.Route;
@@ -23,7 +24,9 @@ class ScanThresholdTest {
 
     @Test
     void both_sides_of_every_threshold_give_the_right_result() {
-        Tuning tiny = Tuning.production().with(ScanThreshold.HEARD_DEVICES, 2).with(ScanThreshold.FAILED_HANDLES, 2);
+        Tuning tiny = Tuning.production()
+                .with(TransportThreshold.HEARD_DEVICES, 2)
+                .with(TransportThreshold.FAILED_HANDLES, 2);
         try (Tuning.Scope scope = tiny.install()) {
             theSmallerPrefixDialsFirst();
             theLargerPrefixDialsAfterFiveSeconds();
@@ -34,7 +37,7 @@ class ScanThresholdTest {
             aFailedHandleGivesWay();
             aRelayedDialDoesNotNameTheCandidate();
         }
-        assertThat(tiny.coverage().gaps(ScanThreshold.values())).isEmpty();
+        assertThat(tiny.coverage().gaps(ThresholdGroup.SCAN.members())).isEmpty();
     }
 
     private static void theSmallerPrefixDialsFirst() {

@@ -31,7 +31,9 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
@@ -90,7 +92,7 @@ class StoreThresholdTest {
     private static Tuning tiny(int seed) {
         Tuning tuning = Tuning.tiny(seed);
         if (seed % 3 == 1) {
-            for (StoreThreshold threshold : StoreThreshold.values()) {
+            for (Threshold threshold : ThresholdGroup.STORE.members()) {
                 tuning = tuning.with(threshold, threshold.range().tinyMin());
             }
         }
@@ -608,6 +610,6 @@ class StoreThresholdTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void both_sides_of_every_threshold_were_reached() {
-        assertThat(COVERAGE.gaps(StoreThreshold.values())).isEmpty();
+        assertThat(COVERAGE.gaps(ThresholdGroup.STORE.members())).isEmpty();
     }
 }

@@ -10,6 +10,7 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
@@ -88,7 +89,7 @@ class SyncThresholdTest extends SessionFixture {
                                 PowerCutStorage.Fault.DISK_FULL));
         tooManyNeeds();
 
-        assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.SYNC.members())).isEmpty();
     }
 
     private void under(Tuning tuning, Runnable scenario) {

@@ -1,6 +1,6 @@
 package io.ibid.runtime;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.LOG_BATCH_BYTES;
 
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.PeerKey;

@@ -1,6 +1,6 @@
 package io.ibid.server;
 
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.server.auth.IdentityProvider;
 import io.ibid.server.feed.SinkType;
 import io.ibid.server.filter.TrafficPolicy;
@@ -32,7 +32,7 @@ public final class ServerOptions {
     private boolean acceptsDevices = true;
     private List<SinkType> sinkTypes = List.of();
     private List<IdentityProvider> providers = List.of();
-    private Duration providerTimeout = Duration.ofMillis(LoginThreshold.PROVIDER_TIMEOUT_MS.value());
+    private Duration providerTimeout = Duration.ofMillis(TransportThreshold.PROVIDER_TIMEOUT_MS.value());
     private @Nullable String developmentToken;
     private List<Route> extraRoutes = List.of();
     private List<MeterBinder> extraMeters = List.of();

@@ -1,13 +1,13 @@
 package io.ibid.acceptance.commands;
 
 import static io.ibid.acceptance.mesh.Fixture.CARS;
-import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
-import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
-import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
-import static io.ibid.core.threshold.DiagnosisThreshold.FIRST_SEARCH_MS;
-import static io.ibid.core.threshold.DiagnosisThreshold.QUOTED_CHARS;
-import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
-import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
+import static io.ibid.core.threshold.SyncThreshold.DOCTOR_PATIENCE_MS;
+import static io.ibid.core.threshold.SyncThreshold.DOCTOR_TIMEOUT_MS;
+import static io.ibid.core.threshold.SyncThreshold.FINDINGS_PER_CAUSE;
+import static io.ibid.core.threshold.SyncThreshold.FIRST_SEARCH_MS;
+import static io.ibid.core.threshold.SyncThreshold.QUOTED_CHARS;
+import static io.ibid.core.threshold.SyncThreshold.REJECTIONS;
+import static io.ibid.core.threshold.SyncThreshold.REJECTION_REPORTED_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Fixture;
@@ -15,8 +15,8 @@ import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.threshold.DiagnosisThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.runtime.diagnosis.Cause;
 import java.io.PrintWriter;
@@ -43,7 +43,7 @@ class DiagnosisThresholdTest {
             doctorDoesNotWaitForEver(fixture, "127.0.0.1:" + silent.getLocalPort());
             aLonelySearchBecomesAFinding(fixture);
         }
-        assertThat(coverage.gaps(DiagnosisThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.DIAGNOSIS.members())).isEmpty();
     }
 
     private void rejectionsAreBoundedAndExpire(Member till) {

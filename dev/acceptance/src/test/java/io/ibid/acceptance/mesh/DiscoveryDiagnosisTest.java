@@ -4,7 +4,7 @@ import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Fixture.Member;
-import io.ibid.core.threshold.DiagnosisThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DiscoveryDiagnosisTest {
     private final Tuning.Scope impatient =
-            Tuning.production().with(DiagnosisThreshold.FIRST_SEARCH_MS, 1).install();
+            Tuning.production().with(SyncThreshold.FIRST_SEARCH_MS, 1).install();
     private final Fixture fixture = new Fixture();
     private final SharedKey key = Fixture.newKey();
 

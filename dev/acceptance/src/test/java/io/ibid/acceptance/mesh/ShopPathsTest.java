@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.mesh.Candidate;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.diagnosis.Cause;
@@ -113,15 +113,16 @@ class ShopPathsTest extends LoginFixture {
                 others -> others.size() == 2
                         && others.stream().allMatch(other -> other.connections().size() == 2));
 
-        try (Tuning.Scope scope =
-                Tuning.production().with(ChooserThreshold.RECONNECT_MS, 600_000).install()) {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(TransportThreshold.RECONNECT_MS, 600_000)
+                .install()) {
             second.database.sync().change(List.of("127.0.0.1:0"), List.of(kitchen.address()), failure -> {});
             for (Member member : List.of(first, second, kitchen)) {
                 member.awaitCauses(Cause.CONNECTING);
             }
         }
         try (Tuning.Scope scope =
-                Tuning.production().with(ChooserThreshold.RECONNECT_MS, 1).install()) {
+                Tuning.production().with(TransportThreshold.RECONNECT_MS, 1).install()) {
             first.awaitCauses(Cause.NARROW_RELAY);
         }
     }

@@ -17,7 +17,6 @@ import io.ibid.core.storage.sorted.Background;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.disk.SimulatedFolder.Operation;
@@ -74,7 +73,7 @@ final class CrashRun {
     /** Returns the number of power cuts. */
     int run(ThresholdCoverage coverage) {
         Tuning tuning = Tuning.tiny(seed)
-                .with(TableThreshold.MERGE_STEP_BYTES, 256 << random.nextInt(6))
+                .with(DiskThreshold.MERGE_STEP_BYTES, 256 << random.nextInt(6))
                 .with(DiskThreshold.RECLAIM_MIN_BYTES, 4 << 10)
                 .recordingTo(coverage);
         try (Tuning.Scope scope = tuning.install()) {

@@ -9,7 +9,8 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.Background;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
-import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.Threshold;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.contract.StorageContract;
 import java.util.Queue;
@@ -33,7 +34,7 @@ class SortedContractTest {
     @TestFactory
     Stream<DynamicTest> with_the_smallest_thresholds() {
         Tuning tuning = Tuning.production();
-        for (TableThreshold threshold : TableThreshold.values()) {
+        for (Threshold threshold : ThresholdGroup.TABLE.members()) {
             tuning = tuning.with(threshold, threshold.range().tinyMin());
         }
         return checks(tuning, 2 << 10);

@@ -18,7 +18,7 @@ import io.ibid.core.storage.sorted.Background;
 import io.ibid.core.storage.sorted.SortedSalvage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
-import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,8 +54,8 @@ class SortedDamageTest {
     @BeforeEach
     void fill() {
         Tuning small = Tuning.production()
-                .with(TableThreshold.TABLE_BLOCK_BYTES, 300)
-                .with(TableThreshold.TABLE_PARTITION_BLOCKS, 3);
+                .with(DiskThreshold.TABLE_BLOCK_BYTES, 300)
+                .with(DiskThreshold.TABLE_PARTITION_BLOCKS, 3);
         try (Tuning.Scope scope = small.install()) {
             Storage storage = open(original);
             MemoryStorage model = new MemoryStorage();

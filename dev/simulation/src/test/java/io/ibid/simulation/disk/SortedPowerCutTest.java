@@ -3,8 +3,8 @@ package io.ibid.simulation.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.simulation.disk.CrashRun.Sabotage;
 import io.ibid.simulation.disk.SimulatedFolder.Operation;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,10 +24,12 @@ class SortedPowerCutTest {
     void no_power_cut_loses_an_acknowledged_write() {
         int cuts = 0;
         // So few seeds may miss a side of a threshold by chance, and then further ones run.
-        for (long seed = 0; cuts < (coverage.gaps(TableThreshold.values()).isEmpty() ? CUTS : 5 * CUTS); seed++) {
+        for (long seed = 0;
+                cuts < (coverage.gaps(ThresholdGroup.TABLE.members()).isEmpty() ? CUTS : 5 * CUTS);
+                seed++) {
             cuts += new CrashRun(seed, Sabotage.NONE).run(coverage);
         }
-        assertThat(coverage.gaps(TableThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.TABLE.members())).isEmpty();
     }
 
     @ParameterizedTest

@@ -16,7 +16,6 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -151,7 +150,7 @@ class SortedStorageTest {
             bulk.commit();
         }
         assertThat(count(storage)).isEqualTo(ENTRIES);
-        assertThat(folder.openFiles()).isEqualTo(TableThreshold.OPEN_TABLES.intValue());
+        assertThat(folder.openFiles()).isEqualTo(DiskThreshold.OPEN_TABLES.intValue());
         background.runAll();
         assertThat(count(storage)).isEqualTo(ENTRIES);
     }

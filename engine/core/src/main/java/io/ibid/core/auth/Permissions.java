@@ -3,7 +3,7 @@ package io.ibid.core.auth;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.DocumentAccess;
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -53,9 +53,9 @@ public final class Permissions implements DocumentAccess {
      */
     public static Permissions parse(Value.Struct value) {
         int bytes = Json.write(value).getBytes(StandardCharsets.UTF_8).length;
-        if (LoginThreshold.PERMISSIONS_BYTES.isExceededBy(bytes)) {
+        if (TransportThreshold.PERMISSIONS_BYTES.isExceededBy(bytes)) {
             throw invalid("their JSON has " + bytes + " bytes, and the limit is "
-                    + LoginThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter rules");
+                    + TransportThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter rules");
         }
         return new Permissions(value);
     }

@@ -5,7 +5,7 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.Hex;
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -96,10 +96,10 @@ public final class Revocation {
     }
 
     private static void requireSize(long signedBytes) {
-        if (LoginThreshold.REVOCATION_BYTES.isExceededBy(signedBytes + Signatures.BYTES)) {
+        if (TransportThreshold.REVOCATION_BYTES.isExceededBy(signedBytes + Signatures.BYTES)) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "invalid revocation: filter, args and reason exceed " + LoginThreshold.REVOCATION_BYTES.value()
+                    "invalid revocation: filter, args and reason exceed " + TransportThreshold.REVOCATION_BYTES.value()
                             + " bytes; split it into several");
         }
     }

@@ -1,6 +1,6 @@
 package io.ibid.core.auth;
 
-import static io.ibid.core.threshold.ChooserThreshold.SUMMARY_RULE_TERMS;
+import static io.ibid.core.threshold.TransportThreshold.SUMMARY_RULE_TERMS;
 
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;

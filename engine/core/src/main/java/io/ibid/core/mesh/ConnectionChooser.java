@@ -12,7 +12,7 @@ import io.ibid.core.mesh.ConnectionRule.Dial;
 import io.ibid.core.mesh.ConnectionRule.Drop;
 import io.ibid.core.mesh.ConnectionRule.Move;
 import io.ibid.core.mesh.ConnectionRule.Reason;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -98,7 +98,7 @@ public final class ConnectionChooser {
     public void setCandidates(String source, List<Candidate> candidates) {
         Map<Candidate, DiscoveredPeer> before = bySource.getOrDefault(source, new LinkedHashMap<>());
         Map<Candidate, DiscoveredPeer> after = new LinkedHashMap<>();
-        for (Candidate candidate : candidates.subList(0, ChooserThreshold.SOURCE_CANDIDATES.cap(candidates.size()))) {
+        for (Candidate candidate : candidates.subList(0, TransportThreshold.SOURCE_CANDIDATES.cap(candidates.size()))) {
             DiscoveredPeer known = before.get(candidate);
             after.put(
                     candidate,
@@ -275,7 +275,7 @@ public final class ConnectionChooser {
     private long nextTurnMs(String source, long nowMs) {
         return dialing.stream()
                 .filter(peer -> peer.source().equals(source))
-                .mapToLong(peer -> peer.dialingSinceMs() + ChooserThreshold.DIAL_STAGGER_MS.value())
+                .mapToLong(peer -> peer.dialingSinceMs() + TransportThreshold.DIAL_STAGGER_MS.value())
                 .max()
                 .orElse(nowMs);
     }

@@ -3,7 +3,7 @@ package io.ibid.core.mesh;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus.State;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -350,7 +350,7 @@ final class ConnectionRule {
         if (hops == MeshTopology.ABSENT || remaining.needsLinkTo(node)) {
             return Loss.NEEDED;
         }
-        if (ChooserThreshold.DETOUR_HOPS.isExceededBy(hops)) {
+        if (TransportThreshold.DETOUR_HOPS.isExceededBy(hops)) {
             return Loss.LONG_DETOUR;
         }
         return remaining.wantsLinkTo(node) ? Loss.POSSIBLE_OVERLAP : Loss.NOTHING;

@@ -5,7 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.CandidateStatus.State;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -123,11 +123,11 @@ final class DiscoveredPeer {
      */
     void onEnded(MeshLinks.Outcome outcome, long nowMs, Randomness randomness) {
         boolean hasLasted =
-                phase instanceof Linked(long sinceMs) && ChooserThreshold.STABLE_LINK_MS.isReachedBy(nowMs - sinceMs);
+                phase instanceof Linked(long sinceMs) && TransportThreshold.STABLE_LINK_MS.isReachedBy(nowMs - sinceMs);
         failures = hasLasted ? 0 : outcome.hasBroken() ? 1 : failures + 1;
         lastFailure = outcome.failure();
         if (outcome.isDeclined()) {
-            declinedUntilMs = nowMs + ChooserThreshold.DECLINED_MS.value();
+            declinedUntilMs = nowMs + TransportThreshold.DECLINED_MS.value();
         }
         long delayMs = backoffMs();
         phase = new Idle(nowMs + Math.max(outcome.retryAfterMs(), delayMs - randomness.below(delayMs / 4 + 1)));
@@ -136,9 +136,9 @@ final class DiscoveredPeer {
     /** Most outages are short, so the cap is low at first. */
     private long backoffMs() {
         long doubledMs = failures == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(failures - 1, Short.SIZE);
-        return ChooserThreshold.SHORT_OUTAGE_FAILURES.isExceededBy(failures)
+        return TransportThreshold.SHORT_OUTAGE_FAILURES.isExceededBy(failures)
                 ? LONG_OUTAGE_BACKOFF_MS
-                : ChooserThreshold.SHORT_BACKOFF_MS.cap(doubledMs);
+                : TransportThreshold.SHORT_BACKOFF_MS.cap(doubledMs);
     }
 
     /** Discards the failures, because something has changed that may have caused them. */
@@ -195,7 +195,7 @@ final class DiscoveredPeer {
 
     /** Whether it has recently refused or closed a link that it had no capacity or no use for. */
     boolean hasDeclined(long nowMs) {
-        return declinedUntilMs != Long.MIN_VALUE && !ChooserThreshold.DECLINED_MS.observe(nowMs >= declinedUntilMs);
+        return declinedUntilMs != Long.MIN_VALUE && !TransportThreshold.DECLINED_MS.observe(nowMs >= declinedUntilMs);
     }
 
     long declinedUntilMs() {

@@ -1,7 +1,7 @@
 package io.ibid.core.mesh;
 
-import static io.ibid.core.threshold.ChooserThreshold.RECONNECT_MS;
-import static io.ibid.core.threshold.ChooserThreshold.REMEMBERED_LOSSES;
+import static io.ibid.core.threshold.TransportThreshold.RECONNECT_MS;
+import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_LOSSES;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PresenceGraph.Member;

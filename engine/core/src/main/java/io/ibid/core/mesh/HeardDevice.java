@@ -3,7 +3,7 @@ package io.ibid.core.mesh;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.RadioScheduler.Sighting;
-import io.ibid.core.threshold.ScanThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -67,7 +67,7 @@ final class HeardDevice {
     void onSeen(String newHandle, int rssi, long nowMs, long radioListenedMs) {
         if (!failedHandles.contains(newHandle)
                 || failedHandles.contains(handle)
-                || ScanThreshold.FRESH_SIGHTING_MS.isExceededBy(nowMs - handleSeenMs)) {
+                || TransportThreshold.FRESH_SIGHTING_MS.isExceededBy(nowMs - handleSeenMs)) {
             handle = newHandle;
             handleSeenMs = nowMs;
         }
@@ -89,7 +89,7 @@ final class HeardDevice {
     void onDialFailed(String dialed) {
         if (failedHandles.contains(dialed)) {
             failedHandles.clear(); // all have had their turn
-        } else if (ScanThreshold.FAILED_HANDLES.isReachedBy(failedHandles.size())) {
+        } else if (TransportThreshold.FAILED_HANDLES.isReachedBy(failedHandles.size())) {
             failedHandles.remove();
         }
         failedHandles.add(dialed);
@@ -103,14 +103,15 @@ final class HeardDevice {
 
     /** @param stretch how many times longer than in a continuous scan the next sighting may take */
     boolean isFresh(long nowMs, int stretch) {
-        return isConfirmed && !ScanThreshold.FRESH_SIGHTING_MS.isExceededBy((nowMs - sighting.lastSeenMs()) / stretch);
+        return isConfirmed
+                && !TransportThreshold.FRESH_SIGHTING_MS.isExceededBy((nowMs - sighting.lastSeenMs()) / stretch);
     }
 
     /** When the peer with this prefix may dial the device. */
     long turnMs(int ownPrefix, long nowMs) {
-        return ownPrefix < prefix || ScanThreshold.YIELD_MS.isReachedBy(nowMs - unlinkedSinceMs)
+        return ownPrefix < prefix || TransportThreshold.YIELD_MS.isReachedBy(nowMs - unlinkedSinceMs)
                 ? nowMs
-                : unlinkedSinceMs + ScanThreshold.YIELD_MS.value();
+                : unlinkedSinceMs + TransportThreshold.YIELD_MS.value();
     }
 
     boolean isWeak() {

@@ -7,8 +7,8 @@ import io.ibid.core.env.Offload;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.PeerRecord.Version;
-import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +126,7 @@ final class OwnRecord {
     /** Every record crosses every radio. So, as in RTCP, the interval grows with the mesh, and the traffic does not. */
     private long radioRestMs() {
         long meshBytes = signed == null ? 0 : (long) signed.size() * peersSharingAirtime.getAsInt();
-        long intervalMs = AirtimeThreshold.PRESENCE_INTERVAL_MS.cap(1_000 * meshBytes / RADIO_MESH_BYTES_PER_SECOND);
+        long intervalMs = TransportThreshold.PRESENCE_INTERVAL_MS.cap(1_000 * meshBytes / RADIO_MESH_BYTES_PER_SECOND);
         return signedAtMs + intervalMs - clock.monotonicMs();
     }
 

@@ -5,7 +5,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.PeerRecord.Version;
-import io.ibid.core.threshold.AirtimeThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,7 +105,7 @@ final class PresencePeer implements SideChannel.Handler {
         if (!isOverBluetooth()) {
             queue.flush();
         } else if (pause == null && !queue.isEmpty()) {
-            AirtimeThreshold burst = AirtimeThreshold.PRESENCE_BURST_BYTES;
+            TransportThreshold burst = TransportThreshold.PRESENCE_BURST_BYTES;
             long bytes = Math.max(queue.sendBurst(burst), burst.value());
             pause = timers.after(BURST_INTERVAL_MS * bytes / burst.value(), () -> {
                 pause = null;

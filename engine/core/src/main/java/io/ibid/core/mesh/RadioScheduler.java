@@ -6,7 +6,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.threshold.ScanThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -195,12 +195,12 @@ public final class RadioScheduler {
         /** The jitter keeps a listener from recognizing a device by the moments at which its token changes. */
         void advertise() {
             radio.advertise();
-            long lifeMs = ScanThreshold.ADVERTISEMENT_MS.startTimer();
+            long lifeMs = TransportThreshold.ADVERTISEMENT_MS.startTimer();
             rotation.wakeAt(clock.monotonicMs() + lifeMs - chooser.randomness().below(lifeMs / 5 + 1));
         }
 
         private void rotate() {
-            ScanThreshold.ADVERTISEMENT_MS.expired();
+            TransportThreshold.ADVERTISEMENT_MS.expired();
             advertise();
         }
 
@@ -227,7 +227,7 @@ public final class RadioScheduler {
                 device.onSeen(handle, rssi, nowMs, listenedMs());
                 devices.put(device.address(), device);
                 if (known == null
-                        || ScanThreshold.FLICKER_MS.isExceededBy(
+                        || TransportThreshold.FLICKER_MS.isExceededBy(
                                 nowMs - known.sighting().lastSeenMs())) {
                     lastChangeMs = nowMs;
                 }
@@ -237,7 +237,7 @@ public final class RadioScheduler {
         }
 
         private boolean makeRoom() {
-            return !ScanThreshold.HEARD_DEVICES.isReachedBy(devices.size())
+            return !TransportThreshold.HEARD_DEVICES.isReachedBy(devices.size())
                     || devices.values().stream()
                             .filter(device -> !device.isInRange())
                             .min(Comparator.comparingLong(HeardDevice::listenedMs))
@@ -275,23 +275,23 @@ public final class RadioScheduler {
                 device.onLinkAlive(listenedMs());
             }
             long unheardMs = listenedMs() - device.listenedMs();
-            if (ScanThreshold.UNHEARD_MS.isReachedBy(unheardMs)) {
+            if (TransportThreshold.UNHEARD_MS.isReachedBy(unheardMs)) {
                 device.onOutOfRange();
                 return true;
             }
             if (scan != Scan.OFF) {
-                nextReview.wakeAt(nowMs + (ScanThreshold.UNHEARD_MS.value() - unheardMs) * stretch());
+                nextReview.wakeAt(nowMs + (TransportThreshold.UNHEARD_MS.value() - unheardMs) * stretch());
             }
             return false;
         }
 
         private boolean expires(HeardDevice device, long nowMs) {
             long lastSeenMs = device.sighting().lastSeenMs();
-            if (ScanThreshold.OUT_OF_RANGE_MS.isReachedBy(nowMs - lastSeenMs)) {
+            if (TransportThreshold.OUT_OF_RANGE_MS.isReachedBy(nowMs - lastSeenMs)) {
                 devices.remove(device.address());
                 return true;
             }
-            nextReview.wakeAt(lastSeenMs + ScanThreshold.OUT_OF_RANGE_MS.value());
+            nextReview.wakeAt(lastSeenMs + TransportThreshold.OUT_OF_RANGE_MS.value());
             return false;
         }
 
@@ -309,10 +309,10 @@ public final class RadioScheduler {
             if (neighbors.isEmpty() && !isInBackground) {
                 return Scan.CONTINUOUS;
             }
-            if (ScanThreshold.SETTLED_MS.isReachedBy(nowMs - lastChangeMs)) {
+            if (TransportThreshold.SETTLED_MS.isReachedBy(nowMs - lastChangeMs)) {
                 return Scan.LOW_POWER;
             }
-            nextReview.wakeAt(lastChangeMs + ScanThreshold.SETTLED_MS.value());
+            nextReview.wakeAt(lastChangeMs + TransportThreshold.SETTLED_MS.value());
             return Scan.CONTINUOUS;
         }
 
@@ -379,7 +379,7 @@ public final class RadioScheduler {
             if (device != null && device.isFresh(nowMs, 1)) {
                 return true;
             }
-            searchesUntilMs = nowMs + ScanThreshold.UNHEARD_MS.value();
+            searchesUntilMs = nowMs + TransportThreshold.UNHEARD_MS.value();
             review();
             return false;
         }

@@ -1,7 +1,7 @@
 package io.ibid.core.mesh;
 
 import io.ibid.core.auth.Rights;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -33,7 +33,7 @@ final class RightsCodec {
     }
 
     private static void addIfRoom(List<Rights> table, @Nullable Rights rights) {
-        if (rights != null && !table.contains(rights) && !ChooserThreshold.RECORD_RIGHTS.isReachedBy(table.size())) {
+        if (rights != null && !table.contains(rights) && !TransportThreshold.RECORD_RIGHTS.isReachedBy(table.size())) {
             table.add(rights);
         }
     }
@@ -49,7 +49,7 @@ final class RightsCodec {
         }
         try {
             List<Rights> table = new ArrayList<>();
-            for (int left = in.varint(ChooserThreshold.RECORD_RIGHTS.intValue()); left > 0; left--) {
+            for (int left = in.varint(TransportThreshold.RECORD_RIGHTS.intValue()); left > 0; left--) {
                 table.add(Rights.decode(in));
             }
             PeerDetails withRights = details.withRights(entry(in, table));

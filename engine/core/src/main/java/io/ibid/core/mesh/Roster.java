@@ -5,9 +5,9 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.mesh.PresenceGraph.Member;
-import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.Threshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.ParseBudget;
 import java.util.ArrayList;
@@ -263,7 +263,7 @@ final class Roster {
 
     private Threshold expiryOf(PeerRecord record) {
         return record.lists(own) && record.connectionTo(own).transport().equals(RadioScheduler.TRANSPORT)
-                ? AirtimeThreshold.NEIGHBOR_RECORD_MS
+                ? TransportThreshold.NEIGHBOR_RECORD_MS
                 : ChannelThreshold.PRESENCE_EXPIRY_MS;
     }
 

@@ -1,6 +1,6 @@
 package io.ibid.core.mesh;
 
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -35,20 +35,20 @@ public record SubscriptionSummary(List<Topic> topics) {
         topics.removeIf(topic -> topic.filter() == Topic.NONE
                 ? subscribed.contains(topic.collection())
                 : topic.filter() != Topic.ALL && topics.contains(topic.withFilter(Topic.ALL)));
-        if (!ChooserThreshold.SUMMARY_TOPICS.isExceededBy(topics.size())) {
+        if (!TransportThreshold.SUMMARY_TOPICS.isExceededBy(topics.size())) {
             return new SubscriptionSummary(List.copyOf(topics));
         }
         return new SubscriptionSummary(topics.stream()
                 .map(topic -> topic.isFiltered() ? topic.withFilter(Topic.SOME) : topic)
                 .distinct()
-                .limit(ChooserThreshold.SUMMARY_TOPICS.value())
+                .limit(TransportThreshold.SUMMARY_TOPICS.value())
                 .toList());
     }
 
     /** @throws io.ibid.core.value.MalformedException if the bytes are truncated or list too many topics */
     public static SubscriptionSummary read(ByteReader in) {
         List<Topic> topics = new ArrayList<>();
-        for (int left = in.varint(ChooserThreshold.SUMMARY_TOPICS.intValue()); left > 0; left--) {
+        for (int left = in.varint(TransportThreshold.SUMMARY_TOPICS.intValue()); left > 0; left--) {
             topics.add(new Topic(in.fixed32(), in.fixed32()));
         }
         Collections.sort(topics);

@@ -8,7 +8,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.VersionSignature;
-import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class VersionSigner {
 
     /** The record, and the unsigned ones among the next changes of its collection. */
     private List<Record> batchFrom(Published snapshot, Record first) {
-        long size = RelayThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
+        long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
         List<Record> batch = new ArrayList<>(List.of(first));
         try (ChangeScan scan =
                 snapshot.changes(new TreeSet<>(List.of(first.key().collection())), first.commit(), first.key())) {
@@ -106,7 +106,7 @@ public final class VersionSigner {
 
     private void remember(DocumentKey key, Signed signed) {
         cache.putLast(key, signed);
-        if (RelayThreshold.CACHED_SIGNED_VERSIONS.isExceededBy(cache.size())) {
+        if (SyncThreshold.CACHED_SIGNED_VERSIONS.isExceededBy(cache.size())) {
             cache.pollFirstEntry();
         }
     }

@@ -5,7 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.VersionSignature;
-import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import java.math.BigInteger;
@@ -51,7 +51,7 @@ public final class VersionVerifier {
         if (!signatures.isSigned(authority, claim.message(), claim.signature())) {
             return false;
         }
-        if (RelayThreshold.CACHED_VERIFIED_BATCHES.isReachedBy(verified.size())) {
+        if (SyncThreshold.CACHED_VERIFIED_BATCHES.isReachedBy(verified.size())) {
             verified.clear();
         }
         verified.add(batch);

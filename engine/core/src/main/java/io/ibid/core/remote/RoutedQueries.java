@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.route.Tunnel;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.route.Tunnels;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public final class RoutedQueries {
                     "a remote query needs the permissions remoteQuery and read.everything, which the login of "
                             + requester.userId() + " does not both have");
         }
-        if (RouteThreshold.ROUTED_REQUESTS.isReachedBy(acceptedTunnels)) {
+        if (ChannelThreshold.ROUTED_REQUESTS.isReachedBy(acceptedTunnels)) {
             throw new IbidException(
                     ErrorCode.QUERY_EXECUTION, "too many remote queries are running on the device; retry later");
         }

@@ -1,8 +1,8 @@
 package io.ibid.core.replication;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_FRAGMENT_BYTES;
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_LINGER_MS;
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_UNCONFIRMED_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.LOG_FRAGMENT_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.LOG_LINGER_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_UNCONFIRMED_BYTES;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.storage.Batch;

@@ -1,8 +1,8 @@
 package io.ibid.core.replication;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_CLAIM_LAG_RECORDS;
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_IDLE_MS;
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_CLAIM_LAG_RECORDS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_IDLE_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_TIMEOUT_MS;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;

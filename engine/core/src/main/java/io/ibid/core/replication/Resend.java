@@ -1,6 +1,6 @@
 package io.ibid.core.replication;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_RESEND_MS;
 
 /** Decides when to resend unconfirmed records: once they are known to be lost, and with exponential backoff. */
 final class Resend {

@@ -1,6 +1,6 @@
 package io.ibid.core.replication;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_STALL_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_STALL_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -14,7 +14,7 @@ import io.ibid.core.platform.Hex;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.threshold.ChannelThreshold;
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -159,7 +159,7 @@ public final class Revocations implements SideChannel, SystemCollection {
         for (Revocation revocation : list().reversed()) {
             byte[] encoded = revocation.encode();
             total += encoded.length;
-            if (LoginThreshold.LOGIN_REVOCATIONS_BYTES.isExceededBy(total) || total > bytesMax) {
+            if (TransportThreshold.LOGIN_REVOCATIONS_BYTES.isExceededBy(total) || total > bytesMax) {
                 break;
             }
             encodings.add(encoded);

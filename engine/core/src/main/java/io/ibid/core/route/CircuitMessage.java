@@ -2,7 +2,7 @@ package io.ibid.core.route;
 
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -71,8 +71,8 @@ sealed interface CircuitMessage {
 
     private static List<PeerKey> onward(ByteReader in) {
         int count = in.count(PeerKey.LENGTH);
-        if (RouteThreshold.ROUTE_HOPS.isExceededBy(count + 1L)) {
-            throw new MalformedException("a route of more than " + RouteThreshold.ROUTE_HOPS.value() + " hops");
+        if (ChannelThreshold.ROUTE_HOPS.isExceededBy(count + 1L)) {
+            throw new MalformedException("a route of more than " + ChannelThreshold.ROUTE_HOPS.value() + " hops");
         }
         List<PeerKey> onward = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -4,7 +4,7 @@ import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.LinkShare;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,7 +38,7 @@ final class CircuitPeer implements SideChannel.Handler {
     CircuitPeer(Circuits circuits, ChannelLink link) {
         this.circuits = circuits;
         this.link = link;
-        this.share = new LinkShare(link, RouteThreshold.CIRCUIT_FRAME_BYTES);
+        this.share = new LinkShare(link, ChannelThreshold.CIRCUIT_FRAME_BYTES);
         this.lastNumber = link.isDialler() ? 1 : 0;
     }
 
@@ -104,7 +104,7 @@ final class CircuitPeer implements SideChannel.Handler {
     }
 
     private void admitWaiting() {
-        while (!waiting.isEmpty() && !RouteThreshold.LINK_CIRCUITS.isReachedBy(outgoing.size())) {
+        while (!waiting.isEmpty() && !ChannelThreshold.LINK_CIRCUITS.isReachedBy(outgoing.size())) {
             Leg leg = waiting.removeFirst();
             outgoing.put(leg.number(), leg);
             ready.add(leg);
@@ -130,8 +130,8 @@ final class CircuitPeer implements SideChannel.Handler {
         if (isOurs(number) || incoming.containsKey(number)) {
             throw new MalformedException("the circuit number " + number + " is not free");
         }
-        if (RouteThreshold.LINK_CIRCUITS.isReachedBy(incoming.size())) {
-            throw new MalformedException("more than " + RouteThreshold.LINK_CIRCUITS.value() + " open circuits");
+        if (ChannelThreshold.LINK_CIRCUITS.isReachedBy(incoming.size())) {
+            throw new MalformedException("more than " + ChannelThreshold.LINK_CIRCUITS.value() + " open circuits");
         }
         Leg leg = Leg.incoming(this, number);
         incoming.put(number, leg);

@@ -1,7 +1,7 @@
 package io.ibid.core.route;
 
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class Leg {
     private final ByteQueue outgoing = new ByteQueue();
     private Phase phase;
     private @Nullable Listener listener;
-    private long sendCredit = RouteThreshold.CIRCUIT_WINDOW_BYTES.value();
+    private long sendCredit = ChannelThreshold.CIRCUIT_WINDOW_BYTES.value();
     private long sentBytes;
     /** What the remote peer has sent and has not been given credit for. */
     private long uncreditedBytes;
@@ -107,7 +107,7 @@ final class Leg {
 
     void onData(byte[] bytes) {
         uncreditedBytes += bytes.length;
-        if (RouteThreshold.CIRCUIT_WINDOW_BYTES.isExceededBy(uncreditedBytes)) {
+        if (ChannelThreshold.CIRCUIT_WINDOW_BYTES.isExceededBy(uncreditedBytes)) {
             throw new MalformedException("circuit " + number + " sent more than its credit");
         }
         if (listener != null) {
@@ -153,17 +153,17 @@ final class Leg {
     }
 
     private @Nullable CircuitMessage pollOpen(int bulkAllowance) {
-        if (consumedBytes > RouteThreshold.CIRCUIT_WINDOW_BYTES.value() / 4) {
+        if (consumedBytes > ChannelThreshold.CIRCUIT_WINDOW_BYTES.value() / 4) {
             CircuitMessage credit = new CircuitMessage.Credit(number, consumedBytes);
             uncreditedBytes -= consumedBytes;
             consumedBytes = 0;
             return credit;
         }
-        long allowance = RouteThreshold.CIRCUIT_UNPACED_BYTES.isReachedBy(sentBytes)
+        long allowance = ChannelThreshold.CIRCUIT_UNPACED_BYTES.isReachedBy(sentBytes)
                 ? bulkAllowance
-                : RouteThreshold.CIRCUIT_UNPACED_BYTES.value() - sentBytes;
+                : ChannelThreshold.CIRCUIT_UNPACED_BYTES.value() - sentBytes;
         int size = (int)
-                RouteThreshold.CIRCUIT_FRAME_BYTES.cap(Math.min(outgoing.size(), Math.min(sendCredit, allowance)));
+                ChannelThreshold.CIRCUIT_FRAME_BYTES.cap(Math.min(outgoing.size(), Math.min(sendCredit, allowance)));
         if (size == 0) {
             return null;
         }

@@ -3,7 +3,7 @@ package io.ibid.core.route;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,7 +28,7 @@ final class Routes {
         this.graph = graph;
         SortedMap<PeerKey, Path> improved = new TreeMap<>();
         extend(null, graph.connections(), improved);
-        for (int hops = 1; !improved.isEmpty() && !RouteThreshold.ROUTE_HOPS.isReachedBy(hops); hops++) {
+        for (int hops = 1; !improved.isEmpty() && !ChannelThreshold.ROUTE_HOPS.isReachedBy(hops); hops++) {
             List<Path> frontier = List.copyOf(improved.values());
             improved.clear();
             frontier.forEach(path -> extend(path, path.peer().connections(), improved));
@@ -83,8 +83,8 @@ final class Routes {
                     + ", which responds only to a server that it is connected to; upgrade it";
         }
         int hops = graph.hops().getOrDefault(destination, 0);
-        return hops > RouteThreshold.ROUTE_HOPS.value()
-                ? "the device is " + hops + " hops away, and a route has at most " + RouteThreshold.ROUTE_HOPS.value()
+        return hops > ChannelThreshold.ROUTE_HOPS.value()
+                ? "the device is " + hops + " hops away, and a route has at most " + ChannelThreshold.ROUTE_HOPS.value()
                 : "every route to the device passes a peer of an earlier version, which cannot relay remote queries;"
                         + " upgrade the peers in between";
     }

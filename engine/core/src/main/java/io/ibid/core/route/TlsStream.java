@@ -1,7 +1,7 @@
 package io.ibid.core.route;
 
 import io.ibid.core.env.Offload;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Objects;
@@ -119,7 +119,7 @@ final class TlsStream implements Leg.Listener {
         if (phase != Phase.CLOSED
                 && running == null
                 && !(ciphertextIn.isEmpty() && plaintextOut.isEmpty())
-                && leg.queuedBytes() <= RouteThreshold.CIRCUIT_WINDOW_BYTES.value()) {
+                && leg.queuedBytes() <= ChannelThreshold.CIRCUIT_WINDOW_BYTES.value()) {
             startStep();
         }
     }
@@ -153,7 +153,7 @@ final class TlsStream implements Leg.Listener {
         plaintextIn.add(output.plaintext());
         while (phase == Phase.ESTABLISHED && plaintextIn.size() >= Integer.BYTES) {
             long length = Integer.toUnsignedLong(new ByteReader(plaintextIn.peek(Integer.BYTES)).fixed32());
-            if (RouteThreshold.TUNNEL_FRAME_BYTES.isExceededBy(length)) {
+            if (ChannelThreshold.TUNNEL_FRAME_BYTES.isExceededBy(length)) {
                 listener.onFailed("the remote peer sent a frame of " + length + " bytes");
                 return;
             }

@@ -5,7 +5,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -67,8 +67,8 @@ public final class Tunnel {
     }
 
     void accept(Timers timers) {
-        phase = new Phase.Accepting(timers.after(RouteThreshold.TUNNEL_HANDSHAKE_MS.startTimer(), () -> {
-            RouteThreshold.TUNNEL_HANDSHAKE_MS.expired();
+        phase = new Phase.Accepting(timers.after(ChannelThreshold.TUNNEL_HANDSHAKE_MS.startTimer(), () -> {
+            ChannelThreshold.TUNNEL_HANDSHAKE_MS.expired();
             close();
         }));
     }

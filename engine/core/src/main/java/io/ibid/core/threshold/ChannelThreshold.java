@@ -1,6 +1,6 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of the channels beside sync: attachments, presence and remote queries. */
+/** Thresholds of the channels beside sync: attachments, presence, remote queries and tunnels. */
 public enum ChannelThreshold implements Threshold {
     // ---- revocations
 
@@ -124,7 +124,32 @@ public enum ChannelThreshold implements Threshold {
     /** Bytes of a response in one frame. */
     REMOTE_PART_BYTES(Range.tunable(64 << 10, 16, 1_024)),
     /** Bytes queued on a link from which a response waits, so that documents get through. */
-    REMOTE_LINK_QUEUE_BYTES(Range.tunable(128 << 10, 1, 4_096));
+    REMOTE_LINK_QUEUE_BYTES(Range.tunable(128 << 10, 1, 4_096)),
+
+    // ---- circuits, tunnels and the remote queries that use them
+
+    /** The most links in a route. */
+    ROUTE_HOPS(Range.limit(16)),
+    /** Circuits that each end may have open on one link; further ones wait. Part of the protocol. */
+    LINK_CIRCUITS(Range.limit(32)),
+    /** Bytes that a circuit may send on one link before it needs credit. Part of the protocol. */
+    CIRCUIT_WINDOW_BYTES(Range.limit(64 << 10)),
+    /**
+     * Bytes of a circuit in one frame. A link on which this many bytes of all circuits are queued gets no further frame
+     * until it has drained.
+     */
+    CIRCUIT_FRAME_BYTES(Range.tunable(16 << 10, 64, 1_024)),
+    /**
+     * The first bytes of a circuit on a link, which do not wait for pacing. This lets a handshake and a small response
+     * overtake a backfill.
+     */
+    CIRCUIT_UNPACED_BYTES(Range.limit(4 << 10)),
+    /** The size of a frame inside a tunnel. */
+    TUNNEL_FRAME_BYTES(Range.limit(1 << 20)),
+    /** The time in which the initiator of a tunnel must be authenticated. */
+    TUNNEL_HANDSHAKE_MS(Range.limit(60_000)),
+    /** Remote queries that a device serves through tunnels at the same time. */
+    ROUTED_REQUESTS(Range.limit(8));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -1,6 +1,6 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of documents, transactions and commits. */
+/** Thresholds of documents, transactions, commits, change feeds and the replicated log. */
 public enum StoreThreshold implements Threshold {
     // ---- documents
 
@@ -155,7 +155,57 @@ public enum StoreThreshold implements Threshold {
     /** How far ahead a clock lease reaches. */
     CLOCK_LEASE_MS(Range.tunable(10_000, 1, 100)),
     /** The size of the records after which redating continues in another commit. */
-    REDATING_COMMIT_BYTES(Range.tunable(1 << 20, 1, 200));
+    REDATING_COMMIT_BYTES(Range.tunable(1 << 20, 1, 200)),
+
+    // ---- change feeds: their outboxes and their delivery
+
+    /** Feeds of one database. */
+    FEEDS(Range.limit(64)),
+    /** Size of a feed's stored definition, with its condition and its sink. */
+    FEED_DEFINITION_BYTES(Range.limit(256 << 10)),
+
+    /** Events that are read from an outbox at once. */
+    FEED_BATCH_EVENTS(Range.tunable(2_000, 1, 5)),
+    /** Size of the events that are read at once, and that a backfill keeps waiting. */
+    FEED_BATCH_BYTES(Range.tunable(1 << 20, 1, 1_000)),
+    /** Documents that one step of a backfill examines while it holds the write lock. */
+    FEED_BACKFILL_DOCUMENTS(Range.tunable(500, 1, 3)),
+    /** Delivered or dropped events that one step removes. */
+    FEED_SWEEP_EVENTS(Range.tunable(5_000, 1, 5)),
+
+    /** Time for which delivered events share one write of the feed's position. */
+    FEED_ACKNOWLEDGE_MS(Range.limit(100)),
+    /** Longest backoff after a failed delivery. */
+    FEED_BACKOFF_MS(Range.limit(5_000)),
+    /** Time in which a webhook must respond to an event. */
+    FEED_WEBHOOK_TIMEOUT_MS(Range.limit(30_000)),
+
+    // ---- the log through which the servers of a cluster replicate a database
+
+    /**
+     * The payload of one record. Batches of this size are sent without waiting for an fsync. Kafka accepts 1 MB by
+     * default.
+     */
+    LOG_FRAGMENT_BYTES(Range.tunable(512 << 10, 100, 2_000)),
+    /** The size of the batches that the log has not confirmed, at which a leader's next write waits. */
+    LOG_UNCONFIRMED_BYTES(Range.tunable(16 << 20, 500, 20_000)),
+    /**
+     * Largest change that a leader writes as one batch, because it holds several copies of it. A larger one is written
+     * in parts.
+     */
+    LOG_BATCH_BYTES(Range.limit(16 << 20)),
+    /** Time after which a batch is sent although no caller waits for it. */
+    LOG_LINGER_MS(Range.tunable(100, 1, 20)),
+    /** Time without progress after which lost records are sent again. It doubles with each attempt. */
+    LOG_RESEND_MS(Range.tunable(500, 100, 400)),
+    /** Time without a record after which a replica checks that the log is still reachable. */
+    LOG_IDLE_MS(Range.tunable(2_000, 100, 1_000)),
+    /** Time without progress after which a leader rejects new writes. */
+    LOG_STALL_MS(Range.limit(3_000)),
+    /** Time without progress after which a leader gives up its term, and any replica reconnects. */
+    LOG_TIMEOUT_MS(Range.limit(10_000)),
+    /** Lag above which a replica does not claim yet, so that the old leader serves until the new one is ready. */
+    LOG_CLAIM_LAG_RECORDS(Range.tunable(200, 0, 5));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -1,9 +1,6 @@
 package io.ibid.core.threshold;
 
-/**
- * Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw
- * from.
- */
+/** Thresholds of sync sessions, relaying and the diagnosis. */
 public enum SyncThreshold implements Threshold {
     // ---- dialing and penalties
 
@@ -282,7 +279,42 @@ public enum SyncThreshold implements Threshold {
     /** The time between two comparisons of complete queries. */
     ANTI_ENTROPY_INTERVAL_MS(Range.limit(24 * 3_600_000L)),
     /** The least time between two comparisons of one query that a sender accepts. */
-    ANTI_ENTROPY_PAUSE_MS(Range.limit(3_600_000));
+    ANTI_ENTROPY_PAUSE_MS(Range.limit(3_600_000)),
+
+    // ---- signatures, with which devices pass on documents that they may not write
+
+    /** Versions that share one signature; at most 256. */
+    SIGNED_BATCH_VERSIONS(Range.limit(64)),
+    /**
+     * Signed versions that a server remembers; beyond it the least recently sent one is signed again when it is needed.
+     */
+    CACHED_SIGNED_VERSIONS(Range.limit(131_072)),
+    /** Verified batches that a receiver remembers; at this number it discards them all. */
+    CACHED_VERIFIED_BATCHES(Range.limit(32_768)),
+    /** Invalid signatures in one unit, after which its other signatures are rejected without a check. */
+    UNIT_INVALID_SIGNATURES(Range.limit(16)),
+    /** Withheld documents that a session remembers for the diagnosis; beyond it the oldest is dropped. */
+    REMEMBERED_WITHHELD_DOCUMENTS(Range.limit(32)),
+
+    // ---- the diagnosis of sync
+
+    /** Time for which a rejected incoming connection is reported. It is longer than the remote peer's backoff. */
+    REJECTION_REPORTED_MS(Range.limit(60_000)),
+    /** Rejected incoming connections that are remembered; the oldest is dropped. */
+    REJECTIONS(Range.limit(256)),
+    /** Length at which a finding cuts a string that a remote peer may have chosen. */
+    QUOTED_CHARS(Range.limit(300)),
+    /** Findings that are listed for one cause. */
+    FINDINGS_PER_CAUSE(Range.limit(10)),
+    /** Time after the start of sync for which it is normal to have discovered no peer. */
+    FIRST_SEARCH_MS(Range.limit(5_000)),
+    /**
+     * Time for which {@code doctor} waits for connections that are still being made. It is longer than the connect
+     * timeout.
+     */
+    DOCTOR_PATIENCE_MS(Range.limit(15_000)),
+    /** Time after which {@code doctor} gives up on a peer that does not respond. */
+    DOCTOR_TIMEOUT_MS(Range.limit(45_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -1,7 +1,9 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of sockets, TLS and logins. */
+/** Thresholds of sockets, TLS, logins, the choice of links and radios. */
 public enum TransportThreshold implements Threshold {
+    // ---- sockets, TLS and the client's side of a login
+
     /**
      * Time for a TCP connection to be established, for a WebSocket upgrade, or for a peer to respond on an
      * application's stream.
@@ -57,7 +59,130 @@ public enum TransportThreshold implements Threshold {
     /** Time for a closing link to send what is queued. */
     LINK_FLUSH_MS(Range.limit(2_000)),
     /** Time for the remote peer to close its direction of a flushed link. */
-    LINK_LINGER_MS(Range.limit(1_000));
+    LINK_LINGER_MS(Range.limit(1_000)),
+
+    // ---- what a peer remembers from one TLS handshake for the next
+
+    /**
+     * Peers of releases up to 0.2.0 that have proved the shared key and have yet to dial again; beyond it the oldest
+     * must prove it anew.
+     */
+    EXPECTED_DIALLERS(Range.limit(16_384)),
+    /** Time for such a peer to dial again. It exceeds the longest backoff of those releases. */
+    EXPECTED_DIALLER_MS(Range.limit(600_000)),
+    /** TLS sessions of radio links that are kept for resumption, as the dialler and as the listener. */
+    RESUMABLE_SESSIONS(Range.limit(256)),
+
+    // ---- the server's side of a login, and the credentials that it issues
+
+    /** Size of the JSON text of permissions. */
+    PERMISSIONS_BYTES(Range.limit(64 << 10)),
+    /** Size of one encoded revocation. */
+    REVOCATION_BYTES(Range.limit(8 << 10)),
+    /** Size of the encoded revocations in the response to one login. Older ones follow in the session. */
+    LOGIN_REVOCATIONS_BYTES(Range.limit(256 << 10)),
+    /** Used challenges that are remembered until they expire; beyond it the oldest is dropped. */
+    LOGIN_USED_CHALLENGES(Range.limit(100_000)),
+    /**
+     * Devices whose latest login a server remembers, to count those that a revocation matches although they have never
+     * synced.
+     */
+    RECENT_LOGINS(Range.limit(10_000)),
+    /** Time from the use of an API key until it is stored, together with all other uses. */
+    KEY_USE_SAVE_MS(Range.limit(60_000)),
+    /** Time for which a stopping server waits until the last uses of keys are stored. */
+    KEY_USE_CLOSE_MS(Range.limit(5_000)),
+    /**
+     * Size of a database's device tokens that are kept after an HTTP request, so that the next one need not verify them
+     * again.
+     */
+    VERIFIED_TOKENS_BYTES(Range.tunable(1 << 20, 0, 2_048)),
+
+    /** Providers that one database has of its own. */
+    DATABASE_PROVIDERS(Range.limit(16)),
+    /** Default time for one request to a webhook or an OpenID Connect issuer, including the wait for a free slot. */
+    PROVIDER_TIMEOUT_MS(Range.limit(10_000)),
+    /** Requests that are in flight to one provider; further ones wait. */
+    PROVIDER_REQUESTS(Range.limit(64)),
+    /** Size of a provider's response. */
+    PROVIDER_RESPONSE_BYTES(Range.limit(256 << 10)),
+
+    /** Time after which an issuer's keys are fetched again. */
+    OIDC_KEYS_CACHE_MS(Range.limit(5 * 60_000)),
+    /** Time for which an issuer's keys stay in use while they cannot be fetched again. */
+    OIDC_KEYS_MAX_AGE_MS(Range.limit(24 * 3_600_000)),
+    /** Minimum time between two fetches of an issuer's keys, which any token with an unknown key id can cause. */
+    OIDC_KEYS_FETCH_INTERVAL_MS(Range.tunable(1_000, 0, 10)),
+
+    // ---- the connection rule, which chooses the discovered peers to connect to
+
+    /** Topics in a peer's summary of its subscriptions. */
+    SUMMARY_TOPICS(Range.limit(64)),
+    /** Terms in the summary of a login's read rules, and in that of its write rules. */
+    SUMMARY_RULE_TERMS(Range.limit(128)),
+    /** Different summaries of rights in one presence record: its owner's, and those of the owner's neighbors. */
+    RECORD_RIGHTS(Range.limit(8)),
+    /** The time for which a lost link is expected back, and for which a new peer may still be choosing its links. */
+    RECONNECT_MS(Range.limit(10_000)),
+    /** Losses of links that are remembered for that time. */
+    REMEMBERED_LOSSES(Range.limit(1_024)),
+    /** Candidates that one source of discovery may report. The rest are ignored. */
+    SOURCE_CANDIDATES(Range.limit(1_024)),
+    /** The time that an unanswered dial holds back the next address or candidate. */
+    DIAL_STAGGER_MS(Range.limit(300)),
+    /** The longest backoff during a short outage. */
+    SHORT_BACKOFF_MS(Range.limit(5_000)),
+    /** Consecutive failures that still count as a short outage. */
+    SHORT_OUTAGE_FAILURES(Range.limit(12)),
+    /** The time for which a link must last to reset the backoff. */
+    STABLE_LINK_MS(Range.limit(30_000)),
+    /** The time for which a peer that had no capacity or no use for a link is dialed only if the link is needed. */
+    DECLINED_MS(Range.limit(600_000)),
+    /** The longest path that makes a link redundant. */
+    DETOUR_HOPS(Range.limit(8)),
+
+    // ---- the radio scheduler, which decides when a radio scans, and which devices may be dialed
+
+    /**
+     * Devices that are remembered. A further one replaces the one that has been unheard for longest, unless that is in
+     * range.
+     */
+    HEARD_DEVICES(Range.limit(256)),
+    /** Radio addresses of one device that are remembered because their dials have failed. */
+    FAILED_HANDLES(Range.limit(16)),
+    /** The time of listening after which an unheard device is out of range. */
+    UNHEARD_MS(Range.limit(10_000)),
+    /** The time for which a device that is out of range is remembered, for a diagnosis. */
+    OUT_OF_RANGE_MS(Range.limit(600_000)),
+    /**
+     * A device that returns within this time does not count as new. A device that alternates between credentials is
+     * unheard for this long.
+     */
+    FLICKER_MS(Range.limit(60_000)),
+    /** The age up to which a sighting justifies a dial. In a low-power scan, ten times as much justifies a search. */
+    FRESH_SIGHTING_MS(Range.limit(3_000)),
+    /** The time for which the device with the larger key prefix leaves the dial to the other. */
+    YIELD_MS(Range.limit(5_000)),
+    /** The time without a new device or a change of neighbors after which a low-power scan suffices. */
+    SETTLED_MS(Range.limit(30_000)),
+    /** The longest life of an advertisement. */
+    ADVERTISEMENT_MS(Range.limit(300_000)),
+
+    // ---- saving the airtime of Bluetooth, which all links of a device share
+
+    /** The size at which a presence frame accepts no further record. A link sends two such frames a second. */
+    PRESENCE_BURST_BYTES(Range.limit(1_000)),
+    /** The longest time for which a large mesh delays a peer's next presence record. */
+    PRESENCE_INTERVAL_MS(Range.limit(30_000)),
+    /**
+     * The time for which the presence record of a neighbor that has left is kept, so that it need not be sent on its
+     * return.
+     */
+    NEIGHBOR_RECORD_MS(Range.limit(600_000)),
+    /** The estimated size above which a backfill waits for another sender's backfill of the same query. */
+    PARALLEL_BACKFILL_BYTES(Range.tunable(32 << 10, 1, 2_000)),
+    /** The time without progress after which a backfill holds back no other. */
+    STALLED_BACKFILL_MS(Range.limit(5_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -5,8 +5,8 @@
  * or a day of waiting. So code does not compare against constants. It consults a
  * {@link io.ibid.core.threshold.Threshold}, which a test can shrink with a {@link io.ibid.core.threshold.Tuning}, and
  * which reports each comparison to a {@link io.ibid.core.threshold.ThresholdCoverage}. Each enum lists the thresholds
- * of one area, and has a test that fails when one side of a threshold is never reached. The enums that the core does
- * not use are in the modules of their users.
+ * of one area. It, or each {@link io.ibid.core.threshold.ThresholdGroup} in it, has a test that fails when one side of
+ * a threshold is never reached. The enums that the core does not use are in the modules of their users.
  *
  * <p>A tuning also carries the {@link io.ibid.core.threshold.Ablation}, by which a test removes one rule of the design.
  *

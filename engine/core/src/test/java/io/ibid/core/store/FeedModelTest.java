@@ -1,9 +1,9 @@
 package io.ibid.core.store;
 
-import static io.ibid.core.threshold.FeedThreshold.FEED_BACKFILL_DOCUMENTS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BATCH_BYTES;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BATCH_EVENTS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_SWEEP_EVENTS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BACKFILL_DOCUMENTS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BATCH_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BATCH_EVENTS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_SWEEP_EVENTS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

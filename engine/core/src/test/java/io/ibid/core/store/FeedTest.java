@@ -1,8 +1,8 @@
 package io.ibid.core.store;
 
 import static io.ibid.core.store.TestStore.set;
-import static io.ibid.core.threshold.FeedThreshold.FEEDS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_DEFINITION_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.FEEDS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_DEFINITION_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

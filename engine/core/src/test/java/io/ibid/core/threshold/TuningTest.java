@@ -3,6 +3,7 @@ package io.ibid.core.threshold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TuningTest {
@@ -58,5 +59,15 @@ class TuningTest {
                 .contains("ROWS=3")
                 .hasSizeGreaterThan(1)
                 .isSorted();
+    }
+
+    @Test
+    void the_groups_of_an_enum_divide_it_without_a_gap() {
+        assertThat(Stream.of(ThresholdGroup.SYNC, ThresholdGroup.RELAY, ThresholdGroup.DIAGNOSIS)
+                        .flatMap(group -> Arrays.stream(group.members())))
+                .containsExactly(SyncThreshold.values());
+        assertThat(ThresholdGroup.values())
+                .allSatisfy(group ->
+                        assertThat(group.members()).isNotEmpty().hasOnlyElementsOfType(group.members()[0].getClass()));
     }
 }

@@ -4,7 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.sync.status.SyncFacts;
-import io.ibid.core.threshold.DiagnosisThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.runtime.radio.RadioStatus;
 import io.ibid.runtime.sync.LanStatus;
 import java.util.List;
@@ -54,7 +54,7 @@ record Facts(
 
     /** Whether sync has run so briefly that it is normal to have discovered nobody. */
     boolean isFirstSearch() {
-        return !DiagnosisThreshold.FIRST_SEARCH_MS.isReachedBy(sync.runningMs());
+        return !SyncThreshold.FIRST_SEARCH_MS.isReachedBy(sync.runningMs());
     }
 
     /** Whether this peer listens, dials or searches by any other means than a radio. */

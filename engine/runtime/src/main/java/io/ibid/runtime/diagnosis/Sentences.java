@@ -1,6 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
-import static io.ibid.core.threshold.DiagnosisThreshold.QUOTED_CHARS;
+import static io.ibid.core.threshold.SyncThreshold.QUOTED_CHARS;
 
 import io.ibid.core.env.PeerKey;
 import java.time.Duration;

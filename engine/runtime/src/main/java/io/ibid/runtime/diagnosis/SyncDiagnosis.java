@@ -1,6 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
-import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
+import static io.ibid.core.threshold.SyncThreshold.FINDINGS_PER_CAUSE;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;

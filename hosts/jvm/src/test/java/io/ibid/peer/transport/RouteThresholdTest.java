@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.remote.RemoteResponse;
-import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Routed remote queries on both sides of every {@link RouteThreshold}. */
+/** Routed remote queries on both sides of every {@link ChannelThreshold}. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RouteThresholdTest {
@@ -105,7 +106,7 @@ class RouteThresholdTest {
 
     @Test
     void circuits_beyond_the_limit_of_a_link_wait_and_requests_beyond_that_of_a_device_are_refused() {
-        Tuning few = Tuning.production().with(RouteThreshold.LINK_CIRCUITS, 2);
+        Tuning few = Tuning.production().with(ChannelThreshold.LINK_CIRCUITS, 2);
         try (Tuning.Scope limited = few.recordingTo(COVERAGE).install()) {
             chain.responder = running::add;
             for (int i = 0; i < 4; i++) {
@@ -150,7 +151,7 @@ class RouteThresholdTest {
 
     @Test
     void an_oversized_frame_ends_the_tunnel() {
-        Tuning small = Tuning.production().with(RouteThreshold.TUNNEL_FRAME_BYTES, 1_000);
+        Tuning small = Tuning.production().with(ChannelThreshold.TUNNEL_FRAME_BYTES, 1_000);
         try (Tuning.Scope limited = small.recordingTo(COVERAGE).install()) {
             chain.responder = done -> done.accept(new RemoteResponse.Rows(new byte[2_000]));
             assertThat(chain.outcome()).contains("sent a frame of 2004 bytes");
@@ -179,6 +180,6 @@ class RouteThresholdTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void the_tests_above_reach_both_sides_of_every_threshold() {
-        assertThat(COVERAGE.gaps(RouteThreshold.values())).isEmpty();
+        assertThat(COVERAGE.gaps(ThresholdGroup.ROUTE.members())).isEmpty();
     }
 }

@@ -28,6 +28,7 @@ import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -182,7 +183,7 @@ class TransportThresholdTest {
         aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt();
         rejectionsAreRememberedUpToABound();
 
-        assertThat(coverage.gaps(TransportThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.TRANSPORT.members())).isEmpty();
     }
 
     private static byte[] frame(int length, Random random) {

@@ -1,6 +1,6 @@
 package io.ibid.cluster.replica;
 
-import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
+import static io.ibid.core.threshold.StoreThreshold.LOG_TIMEOUT_MS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;

@@ -1,7 +1,7 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.KEY_USE_CLOSE_MS;
-import static io.ibid.core.threshold.LoginThreshold.KEY_USE_SAVE_MS;
+import static io.ibid.core.threshold.TransportThreshold.KEY_USE_CLOSE_MS;
+import static io.ibid.core.threshold.TransportThreshold.KEY_USE_SAVE_MS;
 import static io.ibid.server.threshold.ServerThreshold.API_KEYS;
 
 import io.ibid.core.error.ErrorCode;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.LOGIN_USED_CHALLENGES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_USED_CHALLENGES;
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
 
 import com.nimbusds.jose.JOSEException;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.DATABASE_PROVIDERS;
+import static io.ibid.core.threshold.TransportThreshold.DATABASE_PROVIDERS;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.VERIFIED_TOKENS_BYTES;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;

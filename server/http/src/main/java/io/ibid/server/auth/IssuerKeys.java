@@ -1,8 +1,8 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_CACHE_MS;
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_MAX_AGE_MS;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_CACHE_MS;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_MAX_AGE_MS;
 
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSet;

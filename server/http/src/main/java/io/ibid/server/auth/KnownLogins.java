@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.RECENT_LOGINS;
+import static io.ibid.core.threshold.TransportThreshold.RECENT_LOGINS;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;

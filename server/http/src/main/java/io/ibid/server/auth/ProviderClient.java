@@ -1,8 +1,8 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.PROVIDER_REQUESTS;
-import static io.ibid.core.threshold.LoginThreshold.PROVIDER_RESPONSE_BYTES;
-import static io.ibid.core.threshold.LoginThreshold.PROVIDER_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.PROVIDER_REQUESTS;
+import static io.ibid.core.threshold.TransportThreshold.PROVIDER_RESPONSE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.PROVIDER_TIMEOUT_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

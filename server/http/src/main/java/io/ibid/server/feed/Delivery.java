@@ -1,7 +1,7 @@
 package io.ibid.server.feed;
 
-import static io.ibid.core.threshold.FeedThreshold.FEED_ACKNOWLEDGE_MS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BACKOFF_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_ACKNOWLEDGE_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.FeedDefinition;

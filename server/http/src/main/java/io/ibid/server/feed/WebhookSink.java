@@ -1,6 +1,6 @@
 package io.ibid.server.feed;
 
-import static io.ibid.core.threshold.FeedThreshold.FEED_WEBHOOK_TIMEOUT_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_WEBHOOK_TIMEOUT_MS;
 
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.server.auth.ProviderClient;

@@ -1,11 +1,11 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.LoginThreshold.LOGIN_USED_CHALLENGES;
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_CACHE_MS;
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
-import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_MAX_AGE_MS;
-import static io.ibid.core.threshold.LoginThreshold.PROVIDER_REQUESTS;
-import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_USED_CHALLENGES;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_CACHE_MS;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
+import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_MAX_AGE_MS;
+import static io.ibid.core.threshold.TransportThreshold.PROVIDER_REQUESTS;
+import static io.ibid.core.threshold.TransportThreshold.VERIFIED_TOKENS_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +13,9 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Signatures;
-import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -53,13 +54,14 @@ final class LoginThresholdTest {
         KeyLifeTest.usesAreStoredTogetherAndDelayNoStop(data.resolve("uses"), production);
         onlyRecentLoginsAreCounted();
         aDatabaseHasFewProviders();
-        assertThat(coverage.gaps(LoginThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.LOGIN.members())).isEmpty();
     }
 
     private void aDatabaseHasFewProviders() {
         String webhook = "{'type':'webhook','url':'http://127.0.0.1:1','name':'NAME'}";
-        try (Tuning.Scope scope =
-                        production.with(LoginThreshold.DATABASE_PROVIDERS, 1).install();
+        try (Tuning.Scope scope = production
+                        .with(TransportThreshold.DATABASE_PROVIDERS, 1)
+                        .install();
                 RealServer server = new RealServer(data.resolve("providers"))) {
             assertThat(Stream.of("first", "first", "second"))
                     .map(name -> server.call("POST", "/api/v5/auth/providers", webhook.replace("NAME", name))
@@ -70,7 +72,7 @@ final class LoginThresholdTest {
 
     private void onlyRecentLoginsAreCounted() throws Exception {
         try (Tuning.Scope scope =
-                        production.with(LoginThreshold.RECENT_LOGINS, 2).install();
+                        production.with(TransportThreshold.RECENT_LOGINS, 2).install();
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("logins"), "demo"))) {
             KnownLogins known = new KnownLogins(database);
             for (int i = 0; i < 3; i++) {
@@ -187,7 +189,7 @@ final class LoginThresholdTest {
 
     private void aLoginBringsTheNewestRevocations() {
         try (Tuning.Scope scope = production
-                        .with(LoginThreshold.LOGIN_REVOCATIONS_BYTES, 2_500)
+                        .with(TransportThreshold.LOGIN_REVOCATIONS_BYTES, 2_500)
                         .install();
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             for (int createdAtMs = 1; createdAtMs <= 3; createdAtMs++) {

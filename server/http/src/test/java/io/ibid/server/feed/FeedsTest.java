@@ -1,8 +1,8 @@
 package io.ibid.server.feed;
 
-import static io.ibid.core.threshold.FeedThreshold.FEED_ACKNOWLEDGE_MS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BACKOFF_MS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_WEBHOOK_TIMEOUT_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_ACKNOWLEDGE_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_WEBHOOK_TIMEOUT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

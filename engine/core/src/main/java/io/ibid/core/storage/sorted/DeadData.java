@@ -2,7 +2,6 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.Memtable;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import java.util.List;
 
 /**
@@ -21,7 +20,7 @@ final class DeadData {
             return false;
         }
         long deadBytes = estimateBytes(view);
-        return TableThreshold.MERGE_DEAD_PERCENT.isReachedBy(100 * deadBytes / bytes)
+        return DiskThreshold.MERGE_DEAD_PERCENT.isReachedBy(100 * deadBytes / bytes)
                 && DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(deadBytes);
     }
 

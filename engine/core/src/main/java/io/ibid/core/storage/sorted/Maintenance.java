@@ -2,7 +2,6 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -290,7 +289,7 @@ final class Maintenance {
         } else if (bytesSinceReview.get() > 0 && !merges.isFullPending()) {
             reclaim();
         }
-        for (int steps = 0; isUnfinished() && !TableThreshold.MERGE_STEPS_AT_CLOSE.isReachedBy(steps); steps++) {
+        for (int steps = 0; isUnfinished() && !DiskThreshold.MERGE_STEPS_AT_CLOSE.isReachedBy(steps); steps++) {
             step();
         }
     }

@@ -1,7 +1,7 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.SortedArrays;
-import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,7 +77,7 @@ final class Merge implements AutoCloseable {
     boolean step() throws IOException {
         long bytes = 0;
         for (byte[] key = sources.key(); key != null; key = sources.key()) {
-            if (TableThreshold.MERGE_STEP_BYTES.isReachedBy(bytes)) {
+            if (DiskThreshold.MERGE_STEP_BYTES.isReachedBy(bytes)) {
                 return false;
             }
             RunSource source = sources.source();

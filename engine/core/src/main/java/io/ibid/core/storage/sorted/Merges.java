@@ -1,7 +1,6 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -69,8 +68,8 @@ final class Merges implements AutoCloseable {
     /** Back-pressure: merges on the caller's thread while the background is too far behind. */
     void catchUp() throws IOException {
         long allowed = isDeferred ? DiskThreshold.DEFERRED_MERGE_FILES.value() : 0;
-        boolean hasWork = TableThreshold.MERGE_BACKLOG_RUNS.isExceededBy(runs().size() - allowed);
-        while (hasWork && TableThreshold.MERGE_BACKLOG_RUNS.isExceededBy(backlog() - allowed)) {
+        boolean hasWork = DiskThreshold.MERGE_BACKLOG_RUNS.isExceededBy(runs().size() - allowed);
+        while (hasWork && DiskThreshold.MERGE_BACKLOG_RUNS.isExceededBy(backlog() - allowed)) {
             head.checkOpen(); // closing waits for the writer
             hasWork = step();
         }
@@ -117,9 +116,9 @@ final class Merges implements AutoCloseable {
         long request = fullRequested.get(); // before the runs, so that they include what the request is about
         List<Run> runs = runs();
         int purgeFrom = DeadData.oldestRunToPurge(
-                runs, Math.max(firstWaiting(), runs.size() - TableThreshold.MERGE_RUNS_MAX.intValue()));
+                runs, Math.max(firstWaiting(), runs.size() - DiskThreshold.MERGE_RUNS_MAX.intValue()));
         if (request > fullCompleted && stack.isEmpty()) {
-            int width = TableThreshold.MERGE_RUNS_MAX.cap(runs.size());
+            int width = DiskThreshold.MERGE_RUNS_MAX.cap(runs.size());
             start(runs, runs.size() - width, width, width == runs.size() ? request : 0);
         } else if (!isDeferred && purgeFrom < runs.size()) {
             start(runs, purgeFrom, runs.size() - purgeFrom, 0);
@@ -138,7 +137,7 @@ final class Merges implements AutoCloseable {
             long bytes = 0;
             long largest = 0;
             long neededBytes = 0;
-            int widthMax = TableThreshold.MERGE_RUNS_MAX.cap(runs.size() - start);
+            int widthMax = DiskThreshold.MERGE_RUNS_MAX.cap(runs.size() - start);
             for (int width = 1; width <= widthMax; width++) {
                 Run run = runs.get(start + width - 1);
                 bytes += run.bytes;
@@ -152,7 +151,7 @@ final class Merges implements AutoCloseable {
                 }
             }
         }
-        if (TableThreshold.MERGE_RUNS_MIN.isReachedBy(bestWidth)) {
+        if (DiskThreshold.MERGE_RUNS_MIN.isReachedBy(bestWidth)) {
             start(runs, bestStart, bestWidth, 0);
         }
     }

@@ -3,7 +3,6 @@ package io.ibid.core.storage.sorted;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.core.threshold.TableThreshold;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +36,6 @@ public record StoreOptions(
     }
 
     long cacheLimit() {
-        return TableThreshold.BLOCK_CACHE_BYTES.cap(memory.allowanceBytes() / 2);
+        return DiskThreshold.BLOCK_CACHE_BYTES.cap(memory.allowanceBytes() / 2);
     }
 }

@@ -2,7 +2,7 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.OpenFile;
-import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class TableHandle {
     }
 
     private void release(OpenFile file) throws IOException {
-        if (kept == null && TableThreshold.OPEN_TABLES.isExceededBy(keptFiles.incrementAndGet())) {
+        if (kept == null && DiskThreshold.OPEN_TABLES.isExceededBy(keptFiles.incrementAndGet())) {
             keptFiles.decrementAndGet();
             file.close();
         } else {

@@ -6,7 +6,7 @@ import io.ibid.core.storage.Memtable;
 import io.ibid.core.storage.file.FileCipher;
 import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
-import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -72,9 +72,9 @@ final class TableWriter implements AutoCloseable {
             firstKey = key;
         } else if (Arrays.compareUnsigned(lastKey, key) >= 0) {
             throw new AssertionError("the keys of " + name.file() + " do not ascend at entry " + entries);
-        } else if (TableThreshold.TABLE_BLOCK_BYTES.isExceededBy((long) data.bytes() + key.length + length)) {
+        } else if (DiskThreshold.TABLE_BLOCK_BYTES.isExceededBy((long) data.bytes() + key.length + length)) {
             finishBlock();
-            if (TableThreshold.TABLE_PARTITION_BLOCKS.isReachedBy(index.size())
+            if (DiskThreshold.TABLE_PARTITION_BLOCKS.isReachedBy(index.size())
                     || index.bytes() > BlockBuilder.BYTES_MAX) {
                 finishPartition();
             }

@@ -13,7 +13,7 @@ import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.threshold.FeedThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +166,7 @@ final class FeedWriter {
     }
 
     private void sweepAll() {
-        long left = FeedThreshold.FEED_SWEEP_EVENTS.cap(
+        long left = StoreThreshold.FEED_SWEEP_EVENTS.cap(
                 outboxes.values().stream().mapToLong(Outbox::garbageEvents).sum());
         for (int feed : List.copyOf(outboxes.keySet())) {
             left -= sweep(feed, left);

@@ -1,9 +1,9 @@
 package io.ibid.core.store.decision;
 
-import static io.ibid.core.threshold.FeedThreshold.FEEDS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BACKFILL_DOCUMENTS;
-import static io.ibid.core.threshold.FeedThreshold.FEED_BATCH_BYTES;
-import static io.ibid.core.threshold.FeedThreshold.FEED_DEFINITION_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.FEEDS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BACKFILL_DOCUMENTS;
+import static io.ibid.core.threshold.StoreThreshold.FEED_BATCH_BYTES;
+import static io.ibid.core.threshold.StoreThreshold.FEED_DEFINITION_BYTES;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.ErrorCode;

@@ -7,7 +7,7 @@ import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.VersionSignature;
-import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ final class SignedEntries {
      * are limited.
      */
     private boolean isGenuine(Staged entry, Delta form, VersionSignature signature) {
-        boolean isGenuine = !RelayThreshold.UNIT_INVALID_SIGNATURES.isReachedBy(invalidSignatures)
+        boolean isGenuine = !SyncThreshold.UNIT_INVALID_SIGNATURES.isReachedBy(invalidSignatures)
                 && reception.isSigned(entry.key(), form, signature);
         invalidSignatures += isGenuine ? 0 : 1;
         return isGenuine;

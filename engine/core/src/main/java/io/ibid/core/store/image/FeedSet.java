@@ -6,7 +6,7 @@ import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.threshold.FeedThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -114,8 +114,8 @@ public record FeedSet(
                 events.add(Corruption.read(key, () -> FeedEvent.decode(cursor.value())));
                 at = at.after(events.getLast());
             } while (outbox.next().isAfter(at)
-                    && !FeedThreshold.FEED_BATCH_EVENTS.isReachedBy(events.size())
-                    && !FeedThreshold.FEED_BATCH_BYTES.isReachedBy(at.offset() - start.offset()));
+                    && !StoreThreshold.FEED_BATCH_EVENTS.isReachedBy(events.size())
+                    && !StoreThreshold.FEED_BATCH_BYTES.isReachedBy(at.offset() - start.offset()));
         }
         return new Events(start, events);
     }

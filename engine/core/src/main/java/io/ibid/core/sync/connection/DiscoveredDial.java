@@ -10,7 +10,7 @@ import io.ibid.core.mesh.MeshLinks.Outcome;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.wire.FaultCode;
-import io.ibid.core.threshold.ChooserThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -65,8 +65,8 @@ final class DiscoveredDial {
         String address = untried.remove();
         pending++;
         if (!untried.isEmpty()) {
-            stagger = env.timers().after(ChooserThreshold.DIAL_STAGGER_MS.startTimer(), () -> {
-                ChooserThreshold.DIAL_STAGGER_MS.expired();
+            stagger = env.timers().after(TransportThreshold.DIAL_STAGGER_MS.startTimer(), () -> {
+                TransportThreshold.DIAL_STAGGER_MS.expired();
                 dialNext();
             });
         }

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.connection;
 
-import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
-import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
+import static io.ibid.core.threshold.SyncThreshold.REJECTIONS;
+import static io.ibid.core.threshold.SyncThreshold.REJECTION_REPORTED_MS;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;

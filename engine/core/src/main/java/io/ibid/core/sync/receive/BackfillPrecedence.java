@@ -2,7 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.threshold.AirtimeThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -46,7 +46,7 @@ final class BackfillPrecedence {
 
     void onLaneOpened(long estimatedBytes) {
         boolean mayWait = context.session().profile() == LinkProfile.BLUETOOTH_LE
-                && AirtimeThreshold.PARALLEL_BACKFILL_BYTES.isExceededBy(estimatedBytes);
+                && TransportThreshold.PARALLEL_BACKFILL_BYTES.isExceededBy(estimatedBytes);
         // Queries are reconciled in order, so a small backfill ends the wait of those before it.
         waitsUntilMs = mayWait ? context.monotonicMs() + estimatedBytes / SLOWEST_BYTES_PER_MS : Long.MIN_VALUE;
         if (!runningQueries.isEmpty()) {
@@ -64,7 +64,7 @@ final class BackfillPrecedence {
 
     private boolean deliversAnyOf(Set<QueryKey> queries) {
         return !Collections.disjoint(subscriptions.keysOf(runningQueries), queries)
-                && !AirtimeThreshold.STALLED_BACKFILL_MS.isReachedBy(context.monotonicMs() - progressMs);
+                && !TransportThreshold.STALLED_BACKFILL_MS.isReachedBy(context.monotonicMs() - progressMs);
     }
 
     void onProgress() {

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,7 +61,7 @@ public final class SenderStatistics {
     void countUnsigned(DocumentKey key) {
         countWithheldByPermission(key.collection());
         unsigned = Stream.concat(Stream.of(key), unsigned.stream().filter(other -> !other.equals(key)))
-                .limit(RelayThreshold.REMEMBERED_WITHHELD_DOCUMENTS.cap(unsigned.size() + 1))
+                .limit(SyncThreshold.REMEMBERED_WITHHELD_DOCUMENTS.cap(unsigned.size() + 1))
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.Hex;
-import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
@@ -82,7 +82,7 @@ public final class LoginProtocol {
         if (revocationsDigest != null) {
             request.put("revocationsDigest", Value.of(revocationsDigest));
             if (!hasTimedOut) {
-                request.put("revocationsBytes", Value.of(LoginThreshold.LOGIN_REVOCATIONS_BYTES.value()));
+                request.put("revocationsBytes", Value.of(TransportThreshold.LOGIN_REVOCATIONS_BYTES.value()));
             }
         }
         return Json.write(request.build());

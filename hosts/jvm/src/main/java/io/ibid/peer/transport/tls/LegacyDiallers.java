@@ -1,7 +1,7 @@
 package io.ibid.peer.transport.tls;
 
-import static io.ibid.core.threshold.PrivacyThreshold.EXPECTED_DIALLERS;
-import static io.ibid.core.threshold.PrivacyThreshold.EXPECTED_DIALLER_MS;
+import static io.ibid.core.threshold.TransportThreshold.EXPECTED_DIALLERS;
+import static io.ibid.core.threshold.TransportThreshold.EXPECTED_DIALLER_MS;
 
 import java.security.PublicKey;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.ibid.peer.transport.tls;
 
-import static io.ibid.core.threshold.PrivacyThreshold.RESUMABLE_SESSIONS;
+import static io.ibid.core.threshold.TransportThreshold.RESUMABLE_SESSIONS;
 
 import io.ibid.peer.platform.Platform;
 import java.io.IOException;

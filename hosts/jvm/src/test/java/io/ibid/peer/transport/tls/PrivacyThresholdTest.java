@@ -2,7 +2,8 @@ package io.ibid.peer.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.threshold.PrivacyThreshold;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.transport.TestKeys;
 import io.ibid.testkit.Wait;
@@ -14,8 +15,8 @@ class PrivacyThresholdTest {
     void both_sides_of_every_threshold_are_reached() throws Exception {
         LegacyDiallers diallers = new LegacyDiallers();
         Tuning tuning = Tuning.production()
-                .with(PrivacyThreshold.EXPECTED_DIALLERS, 1)
-                .with(PrivacyThreshold.RESUMABLE_SESSIONS, 1);
+                .with(TransportThreshold.EXPECTED_DIALLERS, 1)
+                .with(TransportThreshold.RESUMABLE_SESSIONS, 1);
         try (Tuning.Scope scope = tuning.install()) {
             RadioSessions sessions = new RadioSessions(Identity.ANONYMOUS);
             for (String name : List.of("first", "second")) {
@@ -27,11 +28,11 @@ class PrivacyThresholdTest {
             assertThat(sessions.take("first")).isNull();
             assertThat(sessions.take("second")).isNotNull();
         }
-        try (Tuning.Scope scope = tuning.with(PrivacyThreshold.EXPECTED_DIALLER_MS, 1)
+        try (Tuning.Scope scope = tuning.with(TransportThreshold.EXPECTED_DIALLER_MS, 1)
                 .recordingTo(tuning.coverage())
                 .install()) {
             Wait.until(() -> !diallers.isExpected("second"));
         }
-        assertThat(tuning.coverage().gaps(PrivacyThreshold.values())).isEmpty();
+        assertThat(tuning.coverage().gaps(ThresholdGroup.PRIVACY.members())).isEmpty();
     }
 }

@@ -11,7 +11,9 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
@@ -72,12 +74,12 @@ class DiskThresholdTest {
         theLocalStateIsBounded();
         aBackupContinuesWithNewCursors();
         aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull();
-        assertThat(coverage.gaps(DiskThreshold.values())).isEmpty();
+        assertThat(coverage.gaps(ThresholdGroup.DISK.members())).isEmpty();
     }
 
     private Tuning smallest() {
         Tuning tuning = Tuning.production().recordingTo(coverage);
-        for (DiskThreshold threshold : DiskThreshold.values()) {
+        for (Threshold threshold : ThresholdGroup.DISK.members()) {
             tuning = tuning.with(threshold, threshold.range().tinyMin());
         }
         return tuning;
