@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Who waits for a commit to arrive at a remote peer. Thread-safe. */
+/** The pending waits for a commit to reach a remote peer. Thread-safe. */
 final class Arrivals {
     private static final long LOOK_MS = 50;
 
@@ -33,8 +33,8 @@ final class Arrivals {
         }
         long id = ids.incrementAndGet();
         waiting.put(id, arrived);
-        // Whoever waits may have given up; that shows at the next look. And the first look may be over before this has
-        // the handle.
+        // The caller may have cancelled the future, which the next poll notices. The first poll may finish before the
+        // handle is stored.
         AtomicReference<Watches.@Nullable Handle> watch = new AtomicReference<>();
         watch.set(watches.watch(
                 LOOK_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {

@@ -3,26 +3,26 @@ package io.ibid;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.peer.runtime.OpenDatabase;
 
-/** What calls on a closed instance meet. */
+/** The errors of calls on a closed instance. */
 final class Closed {
 
     private Closed() {}
 
-    /** For a call that declares no exception. */
+    /** Throws an unchecked exception if the database is closed. For methods that declare no exception. */
     static void require(OpenDatabase database) {
         if (database.isClosed()) {
             throw new DittoClosedException(message(database.databaseId()));
         }
     }
 
-    /** For a call that declares exceptions. */
+    /** Throws a {@link DittoException} if the database is closed. For methods that declare it. */
     static void requireDeclared(OpenDatabase database) throws DittoException {
         if (database.isClosed()) {
             throw error(database.databaseId());
         }
     }
 
-    /** For stages. */
+    /** Returns the exception with which a stage fails if the database is closed. */
     static DittoException error(String databaseId) {
         return DittoException.of(ErrorCode.STORE_CLOSED.text(), message(databaseId), null);
     }

@@ -1,8 +1,8 @@
 package io.ibid;
 
 /**
- * Stands for another device.
+ * The address of another device.
  *
- * @param peerKey the device's key as text
+ * @param peerKey the device's peer key
  */
 public record DittoAddress(String peerKey) {}

@@ -1,9 +1,9 @@
 package io.ibid;
 
-/** Something that continues until it is cancelled. */
+/** A registration, such as a listener, that stays active until it is cancelled. */
 public interface DittoAsyncCancellable extends AutoCloseable {
 
-    /** No call begins any more. Idempotent. */
+    /** Cancels the registration, so that no further callback begins. Idempotent. */
     void cancel();
 
     /** The same as {@link #cancel()}. */

@@ -51,10 +51,10 @@ public final class DittoAttachment implements Closeable {
     }
 
     /**
-     * All bytes of the content, in memory. Blocks.
+     * Reads the whole content into memory. Blocks.
      *
-     * @throws DittoException {@code store/attachment-not-found} when this is closed, the file is gone, or the content
-     *     is longer than an array may be; {@code store/corrupt} when the file is damaged; {@code store/backend} when it
+     * @throws DittoException {@code store/attachment-not-found} if this attachment is closed, its file is gone, or the
+     *     content is too long for an array; {@code store/corrupt} if the file is damaged; {@code store/backend} if it
      *     cannot be read
      */
     public byte[] getData() throws DittoException {

@@ -2,27 +2,27 @@ package io.ibid;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happens in a fetch: one of the three is not null. */
+/** An event of an attachment fetch. Exactly one of the three {@code as…} methods returns a value. */
 public abstract sealed class DittoAttachmentFetchEvent {
 
     private DittoAttachmentFetchEvent() {}
 
-    /** Null unless some of the content has come. */
+    /** Returns this event if it reports progress, and otherwise null. */
     public @Nullable Progress asProgress() {
         return this instanceof Progress progress ? progress : null;
     }
 
-    /** Null unless all of the content is here. */
+    /** Returns this event if the fetch is complete, and otherwise null. */
     public @Nullable Completed asCompleted() {
         return this instanceof Completed completed ? completed : null;
     }
 
-    /** Null unless no document has the token any more. */
+    /** Returns this event if no document holds the token any more, and otherwise null. */
     public @Nullable Deleted asDeleted() {
         return this instanceof Deleted deleted ? deleted : null;
     }
 
-    /** So much of it is here. */
+    /** A part of the content has been downloaded. */
     public static final class Progress extends DittoAttachmentFetchEvent {
         private final DittoULong downloadedBytes;
         private final DittoULong totalBytes;
@@ -32,18 +32,18 @@ public abstract sealed class DittoAttachmentFetchEvent {
             this.totalBytes = DittoULong.of(totalBytes);
         }
 
-        /** How much is here. */
+        /** Returns the number of bytes that are on this device. */
         public DittoULong getDownloadedBytes() {
             return downloadedBytes;
         }
 
-        /** How much there is. */
+        /** Returns the length of the content in bytes. */
         public DittoULong getTotalBytes() {
             return totalBytes;
         }
     }
 
-    /** All of it is here. */
+    /** The whole content is on this device. */
     public static final class Completed extends DittoAttachmentFetchEvent {
         private final DittoAttachment attachment;
 
@@ -51,13 +51,13 @@ public abstract sealed class DittoAttachmentFetchEvent {
             this.attachment = attachment;
         }
 
-        /** Whoever gets the event closes it. */
+        /** Returns the attachment, which the caller must close. */
         public DittoAttachment getAttachment() {
             return attachment;
         }
     }
 
-    /** The last document with the token was deleted before the content was here. */
+    /** The last document with the token was deleted before the content had arrived. */
     public static final class Deleted extends DittoAttachmentFetchEvent {
         Deleted() {}
     }

@@ -1,8 +1,8 @@
 package io.ibid;
 
 /**
- * Told how a fetch goes: any number of times progress, then at most once that it is complete or deleted. On a thread of
- * its own.
+ * Receives the events of a fetch on a separate thread: any number of progress events, and then at most one event for
+ * its completion or deletion.
  */
 @FunctionalInterface
 public interface DittoAttachmentFetchEventHandler {

@@ -1,13 +1,13 @@
 package io.ibid;
 
-/** Told how far a fetch is, at most every 100 ms and never after its end, on a thread of its own. */
+/** Receives the progress of a fetch on a separate thread, at most every 100 ms, and never after the fetch has ended. */
 @FunctionalInterface
 public interface DittoAttachmentFetchProgressHandler {
 
     /**
-     * More of the content is here.
+     * Called when more of the content has arrived.
      *
-     * @param downloadedBytes what is on this device, also by an earlier fetch
+     * @param downloadedBytes the bytes that are on this device, including those of an earlier fetch
      * @param totalBytes the length of the content
      */
     void onProgress(DittoULong downloadedBytes, DittoULong totalBytes) throws Exception;

@@ -2,18 +2,18 @@ package io.ibid;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a fetch has ended: one of the two is not null. */
+/** The outcome of an attachment fetch. Exactly one of the two {@code as…} methods returns a value. */
 public interface DittoAttachmentFetchResult {
 
-    /** The content is here; null when it was deleted. */
+    /** Returns this result if the content is on this device, and otherwise null. */
     @Nullable
     Completed asCompleted();
 
-    /** No document has the token any more; null when the content is here. */
+    /** Returns this result if no document holds the token any more, and otherwise null. */
     @Nullable
     Deleted asDeleted();
 
-    /** The content is here. */
+    /** The content is on this device. */
     final class Completed implements DittoAttachmentFetchResult {
         private final DittoAttachment attachment;
 
@@ -21,7 +21,7 @@ public interface DittoAttachmentFetchResult {
             this.attachment = attachment;
         }
 
-        /** Whoever gets the result closes it. */
+        /** Returns the attachment, which the caller must close. */
         public DittoAttachment getAttachment() {
             return attachment;
         }
@@ -37,7 +37,7 @@ public interface DittoAttachmentFetchResult {
         }
     }
 
-    /** The last document with the token was deleted before the content was here. */
+    /** The last document with the token was deleted before the content had arrived. */
     final class Deleted implements DittoAttachmentFetchResult {
         Deleted() {}
 

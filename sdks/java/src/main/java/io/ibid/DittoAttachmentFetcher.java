@@ -5,8 +5,8 @@ import java.io.Closeable;
 import java.io.IOException;
 
 /**
- * A fetch of an attachment that is in flight. It continues until it has ended or is closed, whether or not anybody
- * keeps this object. Thread-safe.
+ * An attachment fetch that is in flight. It continues until it ends or is closed, even if the application keeps no
+ * reference to it. Thread-safe.
  */
 public final class DittoAttachmentFetcher implements Closeable {
     private final DittoAttachmentToken token;
@@ -19,19 +19,18 @@ public final class DittoAttachmentFetcher implements Closeable {
         this.onStop = onStop;
     }
 
-    /** What is fetched. */
+    /** Returns the token of the attachment that is being fetched. */
     public DittoAttachmentToken getToken() {
         return token;
     }
 
-    /** Whether it was closed or has ended. */
+    /** Returns whether the fetch was closed or has ended. */
     public boolean isClosed() {
         return task.isClosed();
     }
 
     /**
-     * Ends the fetch. What has come of the content is kept for a while, so that another fetch continues from there.
-     * Idempotent.
+     * Cancels the fetch. The downloaded part is kept for a while, so that another fetch can resume from it. Idempotent.
      */
     public void stop() {
         if (!task.isClosed()) {

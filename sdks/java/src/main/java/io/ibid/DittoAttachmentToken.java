@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a document holds in place of an attachment's content: its name, its length and what the application has noted of
- * it. May be given as an argument of a statement. Immutable.
+ * The value that a document holds in place of an attachment's content: its id, its length and the application's
+ * metadata. A token can be passed as an argument of a statement. Immutable.
  */
 public final class DittoAttachmentToken {
     static {
@@ -39,10 +39,10 @@ public final class DittoAttachmentToken {
     }
 
     /**
-     * The token in the form in which documents hold it: {@code id}, 46 or 43 characters, {@code len}, and
-     * {@code metadata}, which may be missing.
+     * Parses a token in the form in which documents hold it: an {@code id} of 46 or 43 characters, {@code len}, and
+     * optional {@code metadata}.
      *
-     * @throws DittoException {@code store/attachment-token-invalid} for anything else
+     * @throws DittoException {@code store/attachment-token-invalid} for any other map
      */
     public static DittoAttachmentToken of(Map<String, ?> token) throws DittoException {
         try {
@@ -68,17 +68,17 @@ public final class DittoAttachmentToken {
         return length;
     }
 
-    /** Names the content: a hash of it, 46 characters. */
+    /** Returns the id: a hash of the content, 46 characters long. */
     public String getId() {
         return id.toString();
     }
 
-    /** Bytes of the content. */
+    /** Returns the length of the content in bytes. */
     public DittoULong getLength() {
         return DittoULong.of(length);
     }
 
-    /** The strings that were given with the attachment; empty when none were. */
+    /** Returns the metadata that the attachment was created with; empty if there was none. */
     public DittoCborSerializable.Dictionary getMetadata() {
         return Values.dictionary((Value.Struct) value.get("metadata"));
     }

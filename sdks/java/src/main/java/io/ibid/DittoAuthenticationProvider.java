@@ -3,9 +3,9 @@ package io.ibid;
 import java.util.Objects;
 
 /**
- * Who checks the token of a login.
+ * The provider that verifies the token of a login.
  *
- * @param rawValue the name of the provider in the configuration of the server
+ * @param rawValue the provider's name in the server's configuration
  */
 public record DittoAuthenticationProvider(String rawValue) {
     private static final String DEVELOPMENT = "__playgroundProvider";
@@ -14,22 +14,22 @@ public record DittoAuthenticationProvider(String rawValue) {
         Objects.requireNonNull(rawValue, "rawValue");
     }
 
-    /** The provider of development tokens. */
+    /** Returns the provider of development tokens. */
     public static DittoAuthenticationProvider development() {
         return new DittoAuthenticationProvider(DEVELOPMENT);
     }
 
-    /** A provider by its name in the configuration of the server. */
+    /** Returns the provider with this name in the server's configuration. */
     public static DittoAuthenticationProvider custom(String name) {
         return new DittoAuthenticationProvider(name);
     }
 
-    /** Its name in the configuration of the server. */
+    /** Returns the provider's name in the server's configuration. */
     public String getRawValue() {
         return rawValue;
     }
 
-    /** The raw value. */
+    /** Returns the provider's name. */
     @Override
     public String toString() {
         return rawValue;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record DittoAuthenticationStatus(
         boolean isAuthenticated, @Nullable String userId) {
 
-    /** Who the server says the user is; null when nobody is logged in. */
+    /** Returns the user's id as the server has confirmed it, or null if no user is logged in. */
     public @Nullable String getUserId() {
         return userId;
     }

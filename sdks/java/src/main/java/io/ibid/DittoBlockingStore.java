@@ -180,13 +180,14 @@ public final class DittoBlockingStore {
     }
 
     /**
-     * A non-negative 64-bit number that is the same on all peers on which these queries select the same documents now.
+     * Returns a non-negative 64-bit hash. It is the same on all peers on which these queries currently select the same
+     * documents.
      */
     public BigInteger queriesHash(List<DittoPendingCursorOperation> queries) {
         return legacy.queriesHash(queries);
     }
 
-    /** The {@link #queriesHash} as four words that people can read to each other. */
+    /** Returns the {@link #queriesHash} as four words that people can read to each other. */
     public String queriesHashMnemonic(List<DittoPendingCursorOperation> queries) {
         return legacy.queriesHashMnemonic(queries);
     }

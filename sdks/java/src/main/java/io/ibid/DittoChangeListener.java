@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface DittoChangeListener extends KotlinCallback<DittoQueryResult> {
     void onChange(DittoQueryResult result) throws Exception;
 
-    /** {@link #onChange}. */
+    /** Calls {@link #onChange}, and returns null. */
     @Override
     default @Nullable Object invoke(DittoQueryResult result) throws Exception {
         onChange(result);

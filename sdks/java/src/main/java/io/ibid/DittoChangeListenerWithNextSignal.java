@@ -18,7 +18,7 @@ public interface DittoChangeListenerWithNextSignal extends DittoChangeListenerWi
      */
     void onChange(DittoQueryResult result, Runnable signalNext) throws Exception;
 
-    /** Not called by a store. */
+    /** The store never calls this overload. */
     @Override
     default void onChange(DittoQueryResult result, DittoDiff diff) throws Exception {
         onChange(result, () -> {});

@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** A call on something closed that declares no exception. */
+/** Thrown when a method that declares no exception is called on a closed object. */
 public final class DittoClosedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

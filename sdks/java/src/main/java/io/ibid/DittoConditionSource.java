@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Which transport a condition is about. */
+/** The transport that a condition concerns. */
 public enum DittoConditionSource {
     Bluetooth,
     Tcp,

@@ -66,7 +66,10 @@ public final class DittoConfig {
         return experimental;
     }
 
-    /** The system parameters that are set when the database is opened, by the names that were given. Unmodifiable. */
+    /**
+     * Returns the system parameters that are set when the database is opened, under the names that were given.
+     * Unmodifiable.
+     */
     public Map<String, @Nullable Object> getSystemParameters() {
         return systemParameters;
     }
@@ -81,13 +84,13 @@ public final class DittoConfig {
         return encryptionKey;
     }
 
-    /** A copy with another encryption key, or with none. */
+    /** Returns a copy with another encryption key, or with none. */
     public DittoConfig withEncryptionKey(@Nullable DittoEncryptionKey key) {
         return new DittoConfig(
                 databaseId, connect, persistenceDirectory, experimental, systemParameters, serverCaFile, key);
     }
 
-    /** A copy with other system parameters; see {@link Builder#systemParameters}. */
+    /** Returns a copy with other system parameters; see {@link Builder#systemParameters}. */
     public DittoConfig withSystemParameters(Map<String, ?> other) {
         return new DittoConfig(
                 databaseId,
@@ -99,7 +102,7 @@ public final class DittoConfig {
                 encryptionKey);
     }
 
-    /** A copy with another database id. */
+    /** Returns a copy with another database id. */
     public DittoConfig withDatabaseId(String other) {
         return new DittoConfig(
                 Objects.requireNonNull(other, "databaseId"),
@@ -111,7 +114,7 @@ public final class DittoConfig {
                 encryptionKey);
     }
 
-    /** A copy that connects in another way. */
+    /** Returns a copy with another connection mode. */
     public DittoConfig withConnect(Connect other) {
         return new DittoConfig(
                 databaseId,
@@ -123,12 +126,12 @@ public final class DittoConfig {
                 encryptionKey);
     }
 
-    /** A copy with another persistence directory; null selects the default. */
+    /** Returns a copy with another persistence directory. Null selects the default. */
     public DittoConfig withPersistenceDirectory(@Nullable String path) {
         return new DittoConfig(databaseId, connect, path, experimental, systemParameters, serverCaFile, encryptionKey);
     }
 
-    /** A copy with other experimental settings. */
+    /** Returns a copy with other experimental settings. */
     public DittoConfig withExperimental(Experimental other) {
         return new DittoConfig(
                 databaseId,
@@ -140,7 +143,7 @@ public final class DittoConfig {
                 encryptionKey);
     }
 
-    /** The same without the secrets. */
+    /** Returns a copy without the private key. */
     DittoConfig redacted() {
         return connect instanceof Connect.SmallPeersOnly(String key) && key != null
                 ? withConnect(new Connect.SmallPeersOnly(REDACTED))
@@ -176,28 +179,28 @@ public final class DittoConfig {
     public sealed interface Connect {
 
         /**
-         * A server. {@link DittoAuthenticator#setExpirationHandler} has to be set before sync is started, and logs in
-         * there. Other peers authenticate with the certificates of their logins. Only with the development provider are
-         * peers on this machine accepted without one.
+         * Connects to a server. Set {@link DittoAuthenticator#setExpirationHandler} before starting sync; the handler
+         * logs in at this server. Other peers authenticate with the certificates of their logins. Peers on this machine
+         * are accepted without one only with the development provider.
          *
-         * @param url {@code https}, or {@code http} when the server runs on this machine; login and sync both use it
+         * @param url the URL for both login and sync: {@code https}, or {@code http} if the server runs on this machine
          */
         record Server(String url) implements Connect {
             public Server {
                 Objects.requireNonNull(url, "url");
             }
 
-            /** The URL of the server, {@code https} unless it runs on this machine. */
+            /** Takes the server's URL, which must be {@code https} unless the server runs on this machine. */
             public Server(URI url) {
                 this(url.toString());
             }
         }
 
         /**
-         * Other small peers only.
+         * Connects only to other small peers.
          *
-         * @param privateKey shared by all peers: base64 of a P-256 private key as PKCS#8 DER; null means none, and then
-         *     peers are not authenticated and meet on loopback addresses only
+         * @param privateKey the key that all peers share: a P-256 private key in PKCS#8 DER, as base64. With null,
+         *     peers are not authenticated, and connect only on loopback addresses
          */
         record SmallPeersOnly(@Nullable String privateKey) implements Connect {
 
@@ -217,7 +220,7 @@ public final class DittoConfig {
             this.settings = Map.copyOf(settings);
         }
 
-        /** Unmodifiable. */
+        /** Returns the settings. Unmodifiable. */
         public Map<String, Object> getSettings() {
             return settings;
         }
@@ -237,7 +240,7 @@ public final class DittoConfig {
             return "Experimental" + settings;
         }
 
-        /** Collects settings; not thread-safe. */
+        /** Builds experimental settings. Not thread-safe. */
         public static final class Builder {
             private final Map<String, Object> settings = new TreeMap<>();
 
@@ -254,7 +257,7 @@ public final class DittoConfig {
         }
     }
 
-    /** Collects a configuration; not thread-safe. */
+    /** Builds a configuration. Not thread-safe. */
     public static final class Builder {
         private String databaseId;
         private Connect connect = new Connect.SmallPeersOnly(null);
@@ -274,24 +277,24 @@ public final class DittoConfig {
             this.databaseId = Objects.requireNonNull(databaseId, "databaseId");
         }
 
-        /** Replaces the id that the builder was made with. */
+        /** Replaces the id that the builder was created with. */
         public Builder databaseId(String id) {
             this.databaseId = Objects.requireNonNull(id, "databaseId");
             return this;
         }
 
-        /** Default: {@link Connect.SmallPeersOnly} without a key. */
+        /** Sets the connection mode. The default is {@link Connect.SmallPeersOnly} without a key. */
         public Builder connect(Connect mode) {
             this.connect = Objects.requireNonNull(mode, "connect");
             return this;
         }
 
-        /** The URL of the server, {@code https} unless it runs on this machine. */
+        /** Connects to the server at this URL, which must be {@code https} unless the server runs on this machine. */
         public Builder serverConnect(String url) {
             return connect(new Connect.Server(url));
         }
 
-        /** The URL of the server, {@code https} unless it runs on this machine. */
+        /** Connects to the server at this URL, which must be {@code https} unless the server runs on this machine. */
         public Builder serverConnect(URI url) {
             return connect(new Connect.Server(url));
         }
@@ -327,7 +330,7 @@ public final class DittoConfig {
             return this;
         }
 
-        /** Settings that are kept and have no effect. Default: none. */
+        /** Sets the experimental settings, which are kept but have no effect. There are none by default. */
         public Builder experimental(Experimental settings) {
             this.experimental = Objects.requireNonNull(settings, "experimental");
             return this;
@@ -373,7 +376,7 @@ public final class DittoConfig {
             return persistenceDirectory(directory == null ? null : directory.toString());
         }
 
-        /** Builds the configuration. Only {@link DittoFactory#create} finds out whether it can be opened. */
+        /** Builds the configuration. It is validated only by {@link DittoFactory#create}. */
         public DittoConfig build() {
             return new DittoConfig(
                     databaseId,

@@ -3,13 +3,13 @@ package io.ibid;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A connection between two peers. Immutable; equal when the two peers and the type are. */
+/** A connection between two peers. Immutable. Two connections are equal if they have the same peers and type. */
 public final class DittoConnection {
     private final String peer1;
     private final String peer2;
     private final DittoConnectionType connectionType;
 
-    /** The ends in any order. */
+    /** The two peer keys may be given in any order. */
     DittoConnection(String one, String other, DittoConnectionType connectionType) {
         boolean isOrdered = one.compareTo(other) <= 0;
         this.peer1 = isOrdered ? one : other;
@@ -18,24 +18,24 @@ public final class DittoConnection {
     }
 
     /**
-     * The same for one pair of peers and one type on every peer: the smaller peer key, the larger one and the type,
-     * with colons.
+     * Returns an id that is the same on every peer: the smaller peer key, the larger one and the type, separated by
+     * colons.
      */
     public String getId() {
         return peer1 + ":" + peer2 + ":" + connectionType.jsonName();
     }
 
-    /** What carries it. */
+    /** Returns the transport that carries the connection. */
     public DittoConnectionType getConnectionType() {
         return connectionType;
     }
 
-    /** The smaller of the two peer keys. */
+    /** Returns the smaller of the two peer keys. */
     public String getPeer1() {
         return peer1;
     }
 
-    /** The larger of the two peer keys. */
+    /** Returns the larger of the two peer keys. */
     public String getPeer2() {
         return peer2;
     }
@@ -50,7 +50,7 @@ public final class DittoConnection {
         return peer2;
     }
 
-    /** Always null: no transport of this version measures distances. */
+    /** Returns null, because no transport of this version measures distances. */
     public @Nullable Double getApproximateDistanceInMeters() {
         return null;
     }

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that would be connected with. Immutable. */
+/** Describes the remote peer of a connection that awaits approval. Immutable. */
 public final class DittoConnectionRequest {
     private final String peerKey;
     private final DittoConnectionType connectionType;
     private final DittoJsonSerializable.ObjectValue peerMetadata;
     private final DittoJsonSerializable.ObjectValue identityServiceMetadata;
 
-    /** @param metadata JSON, as the peer says it */
+    /** @param metadata the JSON that the remote peer has sent */
     DittoConnectionRequest(
             String peerKey, DittoConnectionType connectionType, String metadata, Value.Struct identityMetadata) {
         this.peerKey = peerKey;
@@ -23,7 +23,7 @@ public final class DittoConnectionRequest {
         this.identityServiceMetadata = Metadata.received(Json.write(identityMetadata));
     }
 
-    /** What names the device that asks, or is asked. */
+    /** Returns the key of the remote peer. */
     public String getPeerKey() {
         return peerKey;
     }
@@ -33,7 +33,7 @@ public final class DittoConnectionRequest {
         return peerKey;
     }
 
-    /** What would carry the connection. */
+    /** Returns the transport that would carry the connection. */
     public DittoConnectionType getConnectionType() {
         return connectionType;
     }
@@ -44,12 +44,12 @@ public final class DittoConnectionRequest {
         return peerMetadata.toMap();
     }
 
-    /** What the peer's application has set; empty when it has set nothing. */
+    /** Returns the metadata that the remote peer's application has set; empty if there is none. */
     public DittoJsonSerializable.ObjectValue getPeerMetadataObject() {
         return peerMetadata;
     }
 
-    /** {@link #getPeerMetadataObject} as JSON. */
+    /** Returns {@link #getPeerMetadataObject} as JSON. */
     public String getPeerMetadataJsonString() {
         return peerMetadata.toJsonString();
     }
@@ -60,12 +60,12 @@ public final class DittoConnectionRequest {
         return identityServiceMetadata.toMap();
     }
 
-    /** What an identity service certifies; empty without one. */
+    /** Returns the metadata that an identity service has certified; empty without one. */
     public DittoJsonSerializable.ObjectValue getIdentityServiceMetadataObject() {
         return identityServiceMetadata;
     }
 
-    /** {@link #getIdentityServiceMetadataObject} as JSON. */
+    /** Returns {@link #getIdentityServiceMetadataObject} as JSON. */
     public String getIdentityServiceMetadataJsonString() {
         return identityServiceMetadata.toJsonString();
     }

@@ -18,12 +18,12 @@ public enum DittoConnectionType {
         this.text = text;
     }
 
-    /** As JSON calls it: {@code Bluetooth}, {@code AccessPoint}, {@code P2PWiFi} or {@code WebSocket}. */
+    /** Returns the name in JSON: {@code Bluetooth}, {@code AccessPoint}, {@code P2PWiFi} or {@code WebSocket}. */
     public String jsonName() {
         return text;
     }
 
-    /** Of a link that the engine calls {@code tcp}, {@code websocket} and so on. */
+    /** Returns the type of a transport that the engine names {@code tcp}, {@code websocket} and so on. */
     static DittoConnectionType of(String transport) {
         String name = PresenceJson.connectionType(transport);
         return Stream.of(values())

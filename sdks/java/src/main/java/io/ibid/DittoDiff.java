@@ -40,22 +40,25 @@ public final class DittoDiff {
         return Collections.unmodifiableSet(new LinkedHashSet<>(indices));
     }
 
-    /** Indices in the new list, ascending. */
+    /** Returns the indices of the inserted items in the new list, in ascending order. */
     public Set<Integer> getInsertions() {
         return insertions;
     }
 
-    /** Indices in the old list, ascending. */
+    /** Returns the indices of the deleted items in the old list, in ascending order. */
     public Set<Integer> getDeletions() {
         return deletions;
     }
 
-    /** Indices in the new list of the items whose content changed, ascending. Includes items that also moved. */
+    /**
+     * Returns the indices in the new list of the items whose content changed, in ascending order. They include items
+     * that also moved.
+     */
     public Set<Integer> getUpdates() {
         return updates;
     }
 
-    /** The items whose order relative to the other items changed, sorted by their indices in the new list. */
+    /** Returns the items whose order relative to the other items changed, sorted by their indices in the new list. */
     public List<Move> getMoves() {
         return moves;
     }
@@ -80,7 +83,7 @@ public final class DittoDiff {
                 + moves + ")";
     }
 
-    /** An item that went from one index to another. */
+    /** An item that moved from one index to another. */
     public static final class Move {
         private final int from;
         private final int to;
@@ -90,12 +93,12 @@ public final class DittoDiff {
             this.to = to;
         }
 
-        /** The index in the old list. */
+        /** Returns the index in the old list. */
         public int getFrom() {
             return from;
         }
 
-        /** The index in the new list. */
+        /** Returns the index in the new list. */
         public int getTo() {
             return to;
         }

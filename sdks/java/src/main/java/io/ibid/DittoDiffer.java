@@ -5,9 +5,9 @@ import io.ibid.core.query.data.ResultRow;
 import java.util.List;
 
 /**
- * Compares lists of items, each with the one given before, which it keeps. Thread-safe.
+ * Compares each list of items with the previous one, which it keeps. Thread-safe.
  *
- * @deprecated register a {@link DittoChangeListenerWithDiff}, which is given the difference
+ * @deprecated register a {@link DittoChangeListenerWithDiff}, which receives the diff
  */
 @Deprecated
 @SuppressWarnings("try") // close declares what Ditto declares

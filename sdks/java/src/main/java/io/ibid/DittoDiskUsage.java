@@ -25,7 +25,7 @@ public final class DittoDiskUsage {
         this.watches = watches;
     }
 
-    /** The tree of the persistence directory at this moment. */
+    /** Returns the current tree of the persistence directory. */
     public DittoDiskUsageItem getCurrent() {
         Closed.require(database);
         return MainThread.callOff(() -> directory(database.directory(), ""));

@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Hears what a database takes on disk. */
+/** Receives the disk usage of a database. */
 @FunctionalInterface
 public interface DittoDiskUsageCallback {
     void onDiskUsageChanged(DittoDiskUsageItem usage) throws Exception;

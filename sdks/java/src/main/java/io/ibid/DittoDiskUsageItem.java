@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A file or directory of a database, with its size. Immutable; equal by everything that it tells. */
+/** A file or directory of a database, with its size. Immutable. Two items are equal if all their properties are. */
 public final class DittoDiskUsageItem {
     private final DittoFileSystemType type;
     private final String path;
@@ -19,22 +19,22 @@ public final class DittoDiskUsageItem {
         this.children = children == null ? null : List.copyOf(children);
     }
 
-    /** What it is. */
+    /** Returns whether this is a file, a directory or a symbolic link. */
     public DittoFileSystemType getType() {
         return type;
     }
 
-    /** Relative to the persistence directory, with slashes; empty for that directory itself. */
+    /** Returns the path relative to the persistence directory, with slashes. It is empty for that directory itself. */
     public String getPath() {
         return path;
     }
 
-    /** Of a directory the sum of what is in it. */
+    /** Returns the size. A directory's size is the sum of its contents. */
     public long getSizeInBytes() {
         return sizeInBytes;
     }
 
-    /** By name; null for anything but a directory. */
+    /** Returns the entries of a directory, sorted by name, or null if this is not a directory. */
     public @Nullable List<? extends DittoDiskUsageItem> getChildren() {
         return children;
     }

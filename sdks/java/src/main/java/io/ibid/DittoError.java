@@ -3,10 +3,10 @@ package io.ibid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The old name of {@link DittoException}; everything thrown is one of those.
+ * The old name of {@link DittoException}. Every instance is a {@code DittoException}.
  *
- * <p>It is unchecked. The versions of Ditto's API disagree about which calls declare it, so programs catch it around
- * calls that declare nothing here, and leave it out around others; both compile.
+ * <p>It is unchecked, because the versions of Ditto's API disagree about which methods declare it. So a program
+ * compiles whether or not it catches the exception around a call.
  */
 public abstract sealed class DittoError extends RuntimeException permits DittoException {
     private static final long serialVersionUID = 1L;

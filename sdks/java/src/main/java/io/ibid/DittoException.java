@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that was asked for did not work. The message names the thing; {@link #getCode} is stable and made for
- * programs. Every one is of a nested class, whose {@code getReason()} says the same as the code, for switches over
- * types.
+ * The failure of an operation. The message names the object that failed, and {@link #getCode} returns a stable code for
+ * programs. Each exception is an instance of a nested class, whose {@code getReason()} expresses the code as a type for
+ * use in a switch.
  */
 public abstract sealed class DittoException extends DittoError {
     private static final long serialVersionUID = 1L;
@@ -21,12 +21,14 @@ public abstract sealed class DittoException extends DittoError {
         this.code = code;
     }
 
-    /** Group and name, like {@code query/invalid} or {@code store/closed}. */
+    /**
+     * Returns the code, which consists of a group and a name, such as {@code query/invalid} or {@code store/closed}.
+     */
     public String getCode() {
         return code;
     }
 
-    /** The exception of the API for one of the engine; anything else is a bug and stays what it is. */
+    /** Converts an exception of the engine to the API's. Any other exception is a bug, and is rethrown unchanged. */
     static DittoException of(RuntimeException cause) {
         if (cause instanceof CompletionException wrapped && wrapped.getCause() instanceof RuntimeException inner) {
             return of(inner);
@@ -52,7 +54,7 @@ public abstract sealed class DittoException extends DittoError {
         };
     }
 
-    /** The licence token, which is never needed: codes {@code activation/…}. */
+    /** An error of the licence token, which Ibid never needs: codes {@code activation/…}. */
     public static final class ActivationException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -60,7 +62,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public ActivationExceptionReason getReason() {
             return new ActivationExceptionReason.LicenseTokenVerificationFailed();
         }
@@ -79,7 +81,7 @@ public abstract sealed class DittoException extends DittoError {
         record Unnecessary() implements ActivationExceptionReason {}
     }
 
-    /** Logins: codes {@code authentication/…}. */
+    /** An error of a login: codes {@code authentication/…}. */
     public static final class AuthenticationException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -87,7 +89,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public AuthenticationExceptionReason getReason() {
             return getCode().endsWith("/expiration-handler-missing")
                     ? new AuthenticationExceptionReason.ExpirationHandlerMissing()
@@ -95,8 +97,8 @@ public abstract sealed class DittoException extends DittoError {
         }
 
         /**
-         * Whether the server has answered and rejected the login. Otherwise another attempt with the same token may
-         * succeed.
+         * Returns whether the server has responded and rejected the login. Otherwise another attempt with the same
+         * token may succeed.
          */
         public boolean isRejected() {
             return getCause() instanceof LoginRejectedException;
@@ -118,7 +120,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public EncryptionExceptionReason getReason() {
             return switch (getCode()) {
                 case "encryption/key-required" -> new EncryptionExceptionReason.KeyRequired();
@@ -156,7 +158,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public FatalExceptionReason getReason() {
             return new FatalExceptionReason.Internal();
         }
@@ -167,7 +169,7 @@ public abstract sealed class DittoException extends DittoError {
         record Internal() implements FatalExceptionReason {}
     }
 
-    /** Files of the application: codes {@code io/…}. */
+    /** An error with a file of the application: codes {@code io/…}. */
     public static final class IoException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -175,7 +177,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public IoExceptionReason getReason() {
             return switch (getCode()) {
                 case "io/already-exists" -> new IoExceptionReason.AlreadyExists();
@@ -186,7 +188,7 @@ public abstract sealed class DittoException extends DittoError {
         }
     }
 
-    /** What is wrong with a file. */
+    /** Why a file operation failed. */
     public sealed interface IoExceptionReason extends Serializable {
         record AlreadyExists() implements IoExceptionReason {}
 
@@ -197,7 +199,7 @@ public abstract sealed class DittoException extends DittoError {
         record PermissionDenied() implements IoExceptionReason {}
     }
 
-    /** Presence and its metadata: codes {@code presence/…}. */
+    /** An error with presence or its metadata: codes {@code presence/…}. */
     public static final class PresenceException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -205,7 +207,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public PresenceExceptionReason getReason() {
             return getCode().equals("presence/metadata-too-large")
                     ? new PresenceExceptionReason.MetadataTooLarge()
@@ -213,14 +215,14 @@ public abstract sealed class DittoException extends DittoError {
         }
     }
 
-    /** What is wrong with the metadata. */
+    /** Why the metadata was rejected. */
     public sealed interface PresenceExceptionReason extends Serializable {
         record MetadataInvalid() implements PresenceExceptionReason {}
 
         record MetadataTooLarge() implements PresenceExceptionReason {}
     }
 
-    /** A statement, a document or the store: codes {@code query/…} and {@code store/…}. */
+    /** An error of a statement, a document or the store: codes {@code query/…} and {@code store/…}. */
     public static final class StoreException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -228,13 +230,13 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public StoreExceptionReason getReason() {
             return StoreReasons.of(getCode());
         }
     }
 
-    /** What is wrong with a statement, a document or the store. This version gives not all of them. */
+    /** Why a statement or an operation of the store failed. This version does not use all of these reasons. */
     public sealed interface StoreExceptionReason extends Serializable {
         record AttachmentCopyTargetAlreadyExists() implements StoreExceptionReason {}
 
@@ -307,7 +309,7 @@ public abstract sealed class DittoException extends DittoError {
         record TransactionTimeout() implements StoreExceptionReason {}
     }
 
-    /** Connections to other peers: codes {@code transport/…} and {@code sync/…}. */
+    /** An error of a connection to other peers: codes {@code transport/…} and {@code sync/…}. */
     public static final class TransportException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -315,7 +317,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public TransportExceptionReason getReason() {
             return switch (getCode()) {
                 case "transport/listen-failed" -> new TransportExceptionReason.ListenFailed();
@@ -326,7 +328,7 @@ public abstract sealed class DittoException extends DittoError {
         }
     }
 
-    /** What is wrong with a connection. */
+    /** Why a connection failed. */
     public sealed interface TransportExceptionReason extends Serializable {
         record ListenFailed() implements TransportExceptionReason {}
 
@@ -337,7 +339,7 @@ public abstract sealed class DittoException extends DittoError {
         record Failed() implements TransportExceptionReason {}
     }
 
-    /** Something unforeseen. */
+    /** An unexpected error. */
     public static final class UnknownException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -345,18 +347,18 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public UnknownExceptionReason getReason() {
             return new UnknownExceptionReason.Unknown();
         }
     }
 
-    /** Nothing is known. */
+    /** The reason of an unexpected error. */
     public sealed interface UnknownExceptionReason extends Serializable {
         record Unknown() implements UnknownExceptionReason {}
     }
 
-    /** This version does not serve it: {@code sdk/unsupported}. */
+    /** This version does not support the operation: {@code sdk/unsupported}. */
     public static final class UnsupportedException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -364,18 +366,18 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public UnsupportedExceptionReason getReason() {
             return new UnsupportedExceptionReason.Unsupported();
         }
     }
 
-    /** Why it is not served. */
+    /** Why the operation is not supported. */
     public sealed interface UnsupportedExceptionReason extends Serializable {
         record Unsupported() implements UnsupportedExceptionReason {}
     }
 
-    /** A value or a setting is not what it has to be: codes {@code validation/…}. */
+    /** A value or a setting is invalid: codes {@code validation/…}. */
     public static final class ValidationException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -383,7 +385,7 @@ public abstract sealed class DittoException extends DittoError {
             super(code, message, cause);
         }
 
-        /** What went wrong, to switch over. */
+        /** Returns the reason, as a type for use in a switch. */
         public ValidationExceptionReason getReason() {
             return switch (getCode()) {
                 case "validation/depth-limit-exceeded" -> new ValidationExceptionReason.DepthLimitExceeded();
@@ -397,23 +399,23 @@ public abstract sealed class DittoException extends DittoError {
             };
         }
 
-        /** A value is of another type than the one that was asked for. */
+        /** Creates the exception for a value that does not have the requested type. */
         public static ValidationException typeMismatch(String message) {
             return new ValidationException("validation/type-mismatch", message, null);
         }
 
-        /** Text that should be JSON and is not. */
+        /** Creates the exception for a string that is not valid JSON. */
         public static ValidationException invalidJson(RuntimeException cause) {
             return new ValidationException("validation/invalid-json", String.valueOf(cause.getMessage()), cause);
         }
 
-        /** Bytes that should be CBOR and are not. */
+        /** Creates the exception for bytes that are not valid CBOR. */
         public static ValidationException invalidCbor(RuntimeException cause) {
             return new ValidationException("validation/invalid-cbor", String.valueOf(cause.getMessage()), cause);
         }
     }
 
-    /** What is wrong with a value or a setting. */
+    /** Why a value or a setting is invalid. */
     public sealed interface ValidationExceptionReason extends Serializable {
         record DepthLimitExceeded() implements ValidationExceptionReason {}
 

@@ -153,7 +153,7 @@ public final class DittoFactory {
         return values.build();
     }
 
-    /** The options of a peer with the configuration's database id and absolute directory. */
+    /** Returns the options of a peer with the configuration's database id and absolute directory. */
     private static DatabaseOptions options(DittoConfig config) {
         String databaseId = DatabaseOptions.peer(null, config.getDatabaseId()).databaseId();
         File given = config.getPersistenceDirectory();

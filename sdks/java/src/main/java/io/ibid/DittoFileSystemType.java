@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** What an entry of a directory is. */
+/** The type of a directory entry. */
 public enum DittoFileSystemType {
     DIRECTORY,
     FILE,

@@ -1,9 +1,9 @@
 package io.ibid;
 
-/** Hears the lines of the log. */
+/** Receives the lines of the log. */
 @FunctionalInterface
 public interface DittoLogCallback {
 
-    /** In the order of the lines, on a thread of the log; lines are dropped while 10,000 wait. */
+    /** Called for each line in order, on a logging thread. New lines are dropped while 10,000 are waiting. */
     void log(DittoLogLevel level, String message) throws Exception;
 }

@@ -2,7 +2,7 @@ package io.ibid;
 
 import org.slf4j.event.Level;
 
-/** How much a line of the log matters, most first. */
+/** The severity of a log line, from the most severe to the least. */
 public enum DittoLogLevel {
     ERROR(Level.ERROR),
     WARNING(Level.WARN),

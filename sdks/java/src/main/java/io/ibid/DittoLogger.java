@@ -31,7 +31,8 @@ public final class DittoLogger {
     private DittoLogger() {}
 
     /**
-     * An instance is about to be opened; that this class is initialized is what makes its log go where this class says.
+     * Called before an instance opens. The call initializes this class, which routes the library's log to the
+     * destinations above.
      */
     static void opening() {
         SdkLog.LOG.trace("an instance is being opened");
@@ -50,7 +51,7 @@ public final class DittoLogger {
         ROUTER.close(directory.resolve(LogRouter.FOLDER));
     }
 
-    /** INFO by default. */
+    /** Returns the minimum level of the lines that reach the application; INFO by default. */
     public static DittoLogLevel getMinimumLogLevel() {
         return DittoLogLevel.of(ROUTER.minimum());
     }
@@ -60,7 +61,7 @@ public final class DittoLogger {
         ROUTER.setMinimum(Objects.requireNonNull(level, "level").level());
     }
 
-    /** True by default. */
+    /** Returns whether log output to the application is enabled; true by default. */
     public static boolean isEnabled() {
         return ROUTER.isEnabled();
     }
@@ -87,10 +88,11 @@ public final class DittoLogger {
     }
 
     /**
-     * Writes the log files of the instance that was opened last as gzip of JSON lines, and gives the bytes written.
+     * Exports the log files of the most recently opened instance as gzipped JSON lines, and returns the number of bytes
+     * written.
      *
-     * @throws DittoException.IoException {@code io/already-exists} for a file that exists, {@code io/not-found} when
-     *     its folder does not, {@code io/operation-failed}
+     * @throws DittoException.IoException {@code io/already-exists} if the file exists, {@code io/not-found} if its
+     *     folder does not, or {@code io/operation-failed}
      */
     public static DittoULong exportToFileBlocking(String path) throws DittoException {
         Objects.requireNonNull(path, "path");
@@ -110,7 +112,7 @@ public final class DittoLogger {
         }
     }
 
-    /** {@link #exportToFileBlocking} on a thread of its own. */
+    /** Runs {@link #exportToFileBlocking} on a separate thread. */
     public static CompletionStage<DittoULong> exportToFile(String path) {
         Objects.requireNonNull(path, "path");
         CompletableFuture<DittoULong> stage = new CompletableFuture<>();

@@ -3,7 +3,7 @@ package io.ibid;
 import io.ibid.serialization.DittoCborSerializable;
 import org.jspecify.annotations.Nullable;
 
-/** The older names of {@link DittoStoreObserver}. */
+/** The older method names of {@link DittoStoreObserver}. */
 public interface DittoObserver extends AutoCloseable {
 
     String getQueryString();
@@ -15,7 +15,7 @@ public interface DittoObserver extends AutoCloseable {
     /** The same as {@link #close()}. */
     void cancel();
 
-    /** No more results are delivered. Idempotent. */
+    /** Stops the delivery of results. Idempotent. */
     @Override
     void close() throws DittoException;
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A peer in the presence graph. Immutable; equal by everything that it tells. */
+/** A peer in the presence graph. Immutable. Two peers are equal if all their properties are. */
 public final class DittoPeer {
     private final PresenceJson.Peer source;
     private final String peerKey;
@@ -45,7 +45,7 @@ public final class DittoPeer {
         return source;
     }
 
-    /** What names the device; the same as long as its directory exists. */
+    /** Returns the key that identifies the device. It stays the same for as long as the device's directory exists. */
     public String getPeerKey() {
         return peerKey;
     }
@@ -61,30 +61,30 @@ public final class DittoPeer {
         return new DittoAddress(peerKey);
     }
 
-    /** Empty as long as the peer has not told it. */
+    /** Returns the device's name, which is empty until the peer has sent it. */
     public String getDeviceName() {
         return deviceName;
     }
 
     /**
-     * {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}; null as long as the peer has
-     * not told it.
+     * Returns {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}, or null until the peer
+     * has sent it.
      */
     public @Nullable String getOs() {
         return os;
     }
 
-    /** Null as long as the peer has not told it. */
+    /** Returns the peer's SDK version, or null until the peer has sent it. */
     public @Nullable String getDittoSdkVersion() {
         return version;
     }
 
-    /** Whether it has a link to a server of its own. */
+    /** Returns whether the peer has a direct link to a server. */
     public boolean isConnectedToDittoServer() {
         return isConnectedToServer;
     }
 
-    /** Whether it speaks our protocol; null when that is not known. */
+    /** Returns whether the peer speaks this protocol, or null if that is unknown. */
     public @Nullable Boolean isCompatible() {
         return isCompatible;
     }
@@ -94,7 +94,7 @@ public final class DittoPeer {
         return isCompatible;
     }
 
-    /** By {@link DittoConnection#getId}. */
+    /** Returns the peer's connections, sorted by {@link DittoConnection#getId}. */
     public List<? extends DittoConnection> getConnections() {
         return connections;
     }
@@ -105,12 +105,12 @@ public final class DittoPeer {
         return peerMetadata.toMap();
     }
 
-    /** What its application has set; empty when it has set nothing. */
+    /** Returns the metadata that the peer's application has set; empty if there is none. */
     public DittoJsonSerializable.ObjectValue getPeerMetadataObject() {
         return peerMetadata;
     }
 
-    /** {@link #getPeerMetadataObject} as JSON. */
+    /** Returns {@link #getPeerMetadataObject} as JSON. */
     public String getPeerMetadataJsonString() {
         return peerMetadata.toJsonString();
     }
@@ -122,14 +122,14 @@ public final class DittoPeer {
     }
 
     /**
-     * The {@code identityServiceMetadata} of the peer's login. The server signs it, so it holds over any number of
-     * hops. Empty without a login.
+     * Returns the {@code identityServiceMetadata} of the peer's login, which is empty without a login. The server signs
+     * it, so it can be trusted over any number of hops.
      */
     public DittoJsonSerializable.ObjectValue getIdentityServiceMetadataObject() {
         return identityServiceMetadata;
     }
 
-    /** {@link #getIdentityServiceMetadataObject} as JSON. */
+    /** Returns {@link #getIdentityServiceMetadataObject} as JSON. */
     public String getIdentityServiceMetadataJsonString() {
         return identityServiceMetadata.toJsonString();
     }

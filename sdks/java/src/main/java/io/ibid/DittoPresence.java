@@ -38,7 +38,7 @@ public final class DittoPresence {
         introduce();
     }
 
-    /** Sync begins: from now on others see the name that was set last. */
+    /** Called when sync starts. Other peers see the latest device name from now on. */
     void starting() {
         toldName = deviceName.get();
         introduce();
@@ -59,15 +59,15 @@ public final class DittoPresence {
     public interface ConnectionRequestHandler {
 
         /**
-         * Called on a thread of the SDK for each new connection, from either side.
+         * Called on an SDK thread for each new connection, incoming or outgoing.
          *
-         * @return denies when it is null, when this throws, and when it takes longer than 10 s; a denied peer comes
-         *     again after about a second
+         * @return the decision. Null, an exception or a delay of more than 10 s denies the connection. A denied peer
+         *     retries after about a second
          */
         DittoConnectionRequestAuthorization onConnectionRequest(DittoConnectionRequest request) throws Exception;
     }
 
-    /** The graph at this moment. */
+    /** Returns the current graph. */
     public DittoPresenceGraph getGraph() {
         Closed.require(database);
         return DittoPresenceGraph.of(
@@ -102,7 +102,7 @@ public final class DittoPresence {
      * Shares metadata with all peers of the mesh, within about a second. It is kept in memory only, so set it after
      * each start.
      *
-     * @param object at most 4,096 bytes of JSON; everybody in the mesh can read it
+     * @param object at most 4,096 bytes of JSON, which every peer in the mesh can read
      * @throws DittoException.PresenceException {@code presence/metadata-too-large} beyond 4,096 bytes of JSON
      */
     public void setPeerMetadata(DittoJsonSerializable.ObjectValue object) throws DittoException {
@@ -120,7 +120,10 @@ public final class DittoPresence {
         introduce();
     }
 
-    /** {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)} of strings, numbers, booleans, lists and maps. */
+    /**
+     * Like {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)}, for a map of strings, numbers, booleans, lists
+     * and maps.
+     */
     public void setPeerMetadata(Map<String, ?> object) throws DittoException {
         Objects.requireNonNull(object, "metadata");
         DittoJsonSerializable.ObjectValue converted;
@@ -134,9 +137,10 @@ public final class DittoPresence {
     }
 
     /**
-     * {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)} of JSON.
+     * Like {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)}, for a JSON string.
      *
-     * @throws DittoException.PresenceException {@code presence/metadata-invalid} when it is no JSON object, too
+     * @throws DittoException.PresenceException also {@code presence/metadata-invalid} if the string is not a JSON
+     *     object
      */
     public void setPeerMetadataJsonString(String json) throws DittoException {
         setPeerMetadata(Metadata.parse(json, "peer metadata"));
@@ -147,7 +151,7 @@ public final class DittoPresence {
         return metadata;
     }
 
-    /** {@link #getPeerMetadata} as JSON. */
+    /** Returns {@link #getPeerMetadata} as JSON. */
     public String getPeerMetadataJsonString() {
         return metadata.toJsonString();
     }

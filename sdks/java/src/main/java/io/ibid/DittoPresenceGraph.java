@@ -11,8 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is connected with whom: this peer, and every peer that it can reach, directly or over others. A server is no
- * remote peer, and nobody is reached over one: it shows as {@link DittoPeer#isConnectedToDittoServer}. Immutable.
+ * The peers of the mesh and their connections: this peer, and every peer that it can reach directly or through others.
+ * A server is not listed as a remote peer, and neither are the peers behind it. It shows only as
+ * {@link DittoPeer#isConnectedToDittoServer}. Immutable.
  */
 public final class DittoPresenceGraph {
     private final DittoPeer localPeer;
@@ -23,7 +24,7 @@ public final class DittoPresenceGraph {
         this.remotePeers = remotePeers;
     }
 
-    /** The mesh as the peer of this key sees it. */
+    /** Returns the mesh as the peer with this key sees it. */
     static DittoPresenceGraph of(
             String own,
             PeerDescription self,
@@ -39,17 +40,17 @@ public final class DittoPresenceGraph {
                         .toList());
     }
 
-    /** This peer. */
+    /** Returns this peer. */
     public DittoPeer getLocalPeer() {
         return localPeer;
     }
 
-    /** By peer key. */
+    /** Returns the other peers, sorted by peer key. */
     public List<DittoPeer> getRemotePeers() {
         return remotePeers;
     }
 
-    /** With fixed keys in a fixed order and no blanks. */
+    /** Returns the graph as compact JSON, with fixed keys in a fixed order. */
     public String toJson() {
         return PresenceJson.graph(
                 localPeer.source(), remotePeers.stream().map(DittoPeer::source).toList());

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The result of a statement. It holds only heap memory, so it stays readable on any thread, also after its listener has
  * returned and after the database was closed. Its items decode their content on demand.
  *
- * <p>The SDK never closes a result, and the application need not. After {@link #close()} the items are gone; the ids
- * and values that were taken out stay.
+ * <p>The SDK never closes a result, and the application need not. After {@link #close()} the items cannot be read, but
+ * the ids and values that were already obtained stay valid.
  */
 public final class DittoQueryResult implements AutoCloseable {
     private final List<DittoQueryResultItem> items;
@@ -35,16 +35,16 @@ public final class DittoQueryResult implements AutoCloseable {
         this.commitId = commitId;
     }
 
-    /** Takes the rows out of an execution, which can be closed then. */
+    /** Reads all rows of an execution, which the caller can then close. */
     static DittoQueryResult of(Execution execution) {
         Long commitId = execution.kind().isMutation() ? Long.valueOf(execution.commitId()) : null;
         return new DittoQueryResult(items(execution.rest()), execution.mutatedIds(), () -> commitId);
     }
 
     /**
-     * Takes the rows out of what a statement of a transaction gave.
+     * Reads all rows of a statement's result in a transaction.
      *
-     * @param commitId has the commit of the transaction once there is one
+     * @param commitId receives the transaction's commit id once it has committed
      */
     static DittoQueryResult of(Result result, AtomicReference<@Nullable Long> commitId) {
         boolean isMutation = result.kind().isMutation();
@@ -73,7 +73,7 @@ public final class DittoQueryResult implements AutoCloseable {
         return items;
     }
 
-    /** What the items are made of, and stays when they are closed. */
+    /** Returns the rows behind the items. They stay valid when the items are closed. */
     List<ResultRow> rows() {
         return getItems().stream().map(DittoQueryResultItem::row).toList();
     }
@@ -95,10 +95,11 @@ public final class DittoQueryResult implements AutoCloseable {
     }
 
     /**
-     * The {@code _id} of each document that was inserted, updated, deleted or evicted; also after {@link #close()}.
+     * Returns the {@code _id} of each document that was inserted, updated, deleted or evicted. Also works after
+     * {@link #close()}.
      *
-     * @return a {@code String}, {@code Long}, {@code Boolean}, {@code List} or {@code Map} for each; empty when nothing
-     *     was changed
+     * @return a {@code String}, {@code Long}, {@code Boolean}, {@code List} or {@code Map} for each document; empty if
+     *     nothing was changed
      */
     public List<Object> mutatedDocumentIds() {
         List<Object> ids = new ArrayList<>(mutatedIds.size());
@@ -112,7 +113,7 @@ public final class DittoQueryResult implements AutoCloseable {
         return List.copyOf(ids);
     }
 
-    /** {@link #mutatedDocumentIds()} in the form of version 5. Read a string id with {@code asString()}. */
+    /** Returns {@link #mutatedDocumentIds()} in the form of version 5. Read a string id with {@code asString()}. */
     public Set<? extends DittoCborSerializable> getMutatedDocumentIds() {
         Set<DittoCborSerializable> ids = new LinkedHashSet<>();
         mutatedIds.forEach(id -> ids.add(Values.wrapped(id)));
@@ -124,12 +125,12 @@ public final class DittoQueryResult implements AutoCloseable {
         return mutatedDocumentIds();
     }
 
-    /** Whether {@link #close()} was called. */
+    /** Returns whether {@link #close()} was called. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** Closes the items too. Idempotent. */
+    /** Closes this result and its items. Idempotent. */
     @Override
     public void close() {
         closed = true;

@@ -1,9 +1,9 @@
 package io.ibid;
 
-/** Something that holds resources until it is closed. */
+/** An object that holds resources until it is closed. */
 public interface DittoResource extends AutoCloseable {
 
-    /** Idempotent. */
+    /** Releases the resources. Idempotent. */
     @Override
     void close();
 

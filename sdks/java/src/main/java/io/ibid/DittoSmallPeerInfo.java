@@ -17,9 +17,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this peer tells servers about itself: one document in the collection {@code __small_peer_info} there, with the
- * peer key as its id, the device's name, version, disk usage, subscriptions and these metadata. It is written while
- * there is a link to a server, when something of it was changed and every
+ * The information that this peer reports to servers about itself. A server stores it as one document in the collection
+ * {@code __small_peer_info}, with the peer key as its id. The document has the device's name, version, disk usage,
+ * subscriptions and this metadata. While there is a link to a server, it is sent after each change and every
  * {@code small_peer_info_publish_interval_secs}. Thread-safe.
  */
 public final class DittoSmallPeerInfo {
@@ -66,7 +66,7 @@ public final class DittoSmallPeerInfo {
         tell();
     }
 
-    /** {@code BigPeerOnly} by default. */
+    /** Returns the sync scope; {@code BigPeerOnly} by default. */
     public DittoSmallPeerInfoSyncScope getSyncScope() {
         return scope;
     }
@@ -88,9 +88,9 @@ public final class DittoSmallPeerInfo {
     /**
      * Replaces the metadata.
      *
-     * @throws DittoException.PresenceException {@code presence/metadata-invalid} when it cannot be JSON, {@code
-     *     presence/metadata-too-large} beyond 128 KiB of JSON
-     * @throws DittoException.IoException {@code io/operation-failed} when it cannot be kept
+     * @throws DittoException.PresenceException {@code presence/metadata-invalid} if it cannot be converted to JSON, or
+     *     {@code presence/metadata-too-large} beyond 128 KiB of JSON
+     * @throws DittoException.IoException {@code io/operation-failed} if it cannot be saved
      */
     public void setMetadata(Map<String, ?> object) throws DittoException {
         Objects.requireNonNull(object, "metadata");
@@ -104,12 +104,12 @@ public final class DittoSmallPeerInfo {
         }
     }
 
-    /** {@link #getMetadata} as JSON. */
+    /** Returns {@link #getMetadata} as JSON. */
     public String getMetadataJsonString() {
         return metadata.toJsonString();
     }
 
-    /** {@link #setMetadata} of JSON. */
+    /** Like {@link #setMetadata}, for a JSON string. */
     public void setMetadataJsonString(String json) throws DittoException {
         set(Metadata.parse(json, "small peer info"));
     }

@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Who gets the information about this peer. */
+/** Which peers receive the small peer info. */
 public enum DittoSmallPeerInfoSyncScope {
     BigPeerOnly,
     LocalPeerOnly

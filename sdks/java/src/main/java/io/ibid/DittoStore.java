@@ -47,8 +47,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #executeRaw(String, Map)} for those who need no result; complete when what it wrote is durable and
-     * visible.
+     * Like {@link #executeRaw(String, Map)}, without a result. The stage completes when the statement's writes are
+     * durable and visible.
      */
     @SuppressWarnings("NullAway") // Void has no other value
     public CompletionStage<Void> execute(String query, @Nullable Map<String, ?> arguments) {
@@ -58,8 +58,8 @@ public final class DittoStore implements DittoQueryExecuting {
     /**
      * Runs a statement and drops its result.
      *
-     * @param arguments a record or bean, whose properties are the values by their names; what has none fails with
-     *     {@code query/arguments-invalid}. Null means no arguments
+     * @param arguments a record or bean whose properties are the named arguments, or null for none. An object without
+     *     properties fails with {@code query/arguments-invalid}
      */
     // Kotlin prefers the overload with a nullable Map only if this parameter is nullable too.
     public CompletionStage<Void> execute(String query, @Nullable Object arguments) {
@@ -118,7 +118,7 @@ public final class DittoStore implements DittoQueryExecuting {
     /**
      * Runs a statement.
      *
-     * @param arguments as {@link #execute(String, Object)} takes them
+     * @param arguments as for {@link #execute(String, Object)}
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Object arguments) {
         return StoreStatements.withArguments(arguments, values -> executeRaw(query, values));
@@ -400,8 +400,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)} of a token as a document
-     * holds it: {@code id}, {@code len}, {@code metadata}.
+     * Like {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)}, for a token as a
+     * document holds it: a map of {@code id}, {@code len} and {@code metadata}.
      */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(
             Map<String, ?> token, @Nullable DittoAttachmentFetchProgressHandler progress) {
@@ -421,7 +421,7 @@ public final class DittoStore implements DittoQueryExecuting {
         return attachments;
     }
 
-    /** The active observers at this moment. */
+    /** Returns a copy of the set of active observers. */
     public Set<? extends DittoStoreObserver> getObservers() {
         return Set.copyOf(observers.active());
     }

@@ -88,21 +88,21 @@ public final class DittoTransaction implements DittoQueryExecuting {
      */
     public sealed interface Result<T extends @Nullable Object> {
 
-        /** The transaction counts. */
+        /** Returns the decision to commit the transaction, with a value for the caller. */
         static <T extends @Nullable Object> Result<T> commit(T value) {
             return new Commit<>(value);
         }
 
-        /** The transaction changes nothing. */
+        /** Returns the decision to roll the transaction back. */
         static <T extends @Nullable Object> Result<T> rollback() {
             return new Rollback<>();
         }
 
-        /** What was committed; null after a rollback. */
+        /** Returns the value that was passed to {@link #commit}, or null after a rollback. */
         @Nullable
         T getValueOrNull();
 
-        /** The transaction counts. */
+        /** The transaction is committed. */
         record Commit<T extends @Nullable Object>(T value) implements Result<T> {
             @Override
             public @Nullable T getValueOrNull() {
@@ -110,7 +110,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
             }
         }
 
-        /** The transaction changes nothing. */
+        /** The transaction is rolled back, and changes nothing. */
         record Rollback<T extends @Nullable Object>() implements Result<T> {
             @Override
             public @Nullable T getValueOrNull() {

@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** How a transport is. */
+/** The state of a transport. */
 public enum DittoTransportCondition {
     Unknown,
     Ok,

@@ -1,4 +1,4 @@
 package io.ibid;
 
-/** A transport is in another condition than before. */
+/** Reports that the condition of a transport has changed. */
 public record DittoTransportConditionEvent(DittoConditionSource source, DittoTransportCondition condition) {}

@@ -3,7 +3,7 @@ package io.ibid;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A whole number from 0 to 2^64 - 1: lengths in bytes. Immutable. */
+/** An unsigned 64-bit integer, which the API uses for lengths in bytes. Immutable. */
 public final class DittoULong extends Number implements Comparable<DittoULong> {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class DittoULong extends Number implements Comparable<DittoULong> {
         this.bits = bits;
     }
 
-    /** The number whose 64 bits these are: a negative argument is a number of 2^63 or more. */
+    /** Returns the number with these 64 bits. A negative argument stands for a number of 2^63 or more. */
     public static DittoULong of(long bits) {
         return new DittoULong(bits);
     }
@@ -23,7 +23,7 @@ public final class DittoULong extends Number implements Comparable<DittoULong> {
         return (int) bits;
     }
 
-    /** The 64 bits; negative from 2^63 on. */
+    /** Returns the 64 bits as a long, which is negative for 2^63 and above. */
     @Override
     public long longValue() {
         return bits;
@@ -39,7 +39,7 @@ public final class DittoULong extends Number implements Comparable<DittoULong> {
         return toBigInteger().doubleValue();
     }
 
-    /** The number, which may be larger than a long. */
+    /** Returns the exact number, which may exceed a long. */
     public BigInteger toBigInteger() {
         return new BigInteger(toString());
     }
@@ -59,7 +59,7 @@ public final class DittoULong extends Number implements Comparable<DittoULong> {
         return Long.hashCode(bits);
     }
 
-    /** In decimal digits. */
+    /** Returns the number in decimal digits. */
     @Override
     public String toString() {
         return Long.toUnsignedString(bits);

@@ -10,7 +10,7 @@ final class Metadata {
 
     private Metadata() {}
 
-    /** What another peer has told; what is no object, or nothing, is an empty one. */
+    /** Parses the metadata of a remote peer. An empty or invalid string results in an empty object. */
     static DittoJsonSerializable.ObjectValue received(String json) {
         try {
             return json.isEmpty() ? DittoJsonSerializable.of(Map.of()) : parse(json, "metadata of a peer");
@@ -20,7 +20,7 @@ final class Metadata {
         }
     }
 
-    /** @param what the object is, for the message */
+    /** @param what the name of the object in error messages */
     static DittoJsonSerializable.ObjectValue parse(String json, String what) throws DittoException {
         Objects.requireNonNull(json, "json");
         try {

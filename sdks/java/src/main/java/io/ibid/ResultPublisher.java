@@ -7,9 +7,9 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a query as a reactive stream, each as what a function makes of it. Every subscriber has an observer of
- * its own, from its first request on, and is given the newest result whenever it has asked for one more. The stream
- * ends when the database is closed.
+ * Publishes the transformed results of a query as a reactive stream. Each subscriber gets an observer of its own at its
+ * first request, and receives the newest result whenever it has requested one. The stream completes when the database
+ * is closed.
  */
 @AboveApi26("Only an app that asks for a Flow.Publisher loads it")
 final class ResultPublisher<R> implements Flow.Publisher<R> {
@@ -47,8 +47,8 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
     }
 
     /**
-     * One subscriber's. Signals are serial because deliveries are; the lock guards the fields and is not held in a
-     * signal.
+     * The subscription of one subscriber. Signals are serial because the observer's deliveries are. The lock guards the
+     * fields, and is not held during a signal.
      */
     final class Subscription implements Flow.Subscription, StoreObservers.ResultStream {
         private final Flow.Subscriber<? super R> subscriber;
@@ -131,7 +131,7 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
             end();
         }
 
-        /** True: it was not over yet. */
+        /** Ends the subscription. Returns false if it had already ended. */
         private boolean end() {
             DittoStoreObserver registered;
             synchronized (this) {

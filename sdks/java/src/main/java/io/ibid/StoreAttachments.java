@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The attachments of one database, as both dialects of the store offer them. Thread-safe. */
+/** The attachments of one database, for both the asynchronous and the blocking API. Thread-safe. */
 final class StoreAttachments {
     private static final Logger LOG = Logs.of(StoreAttachments.class);
 
@@ -80,13 +80,13 @@ final class StoreAttachments {
         return fields;
     }
 
-    /** Those in flight. */
+    /** Returns the fetches that are in flight. */
     Set<DittoAttachmentFetcher> fetchers() {
         fetchers.removeIf(DittoAttachmentFetcher::isClosed);
         return Set.copyOf(fetchers);
     }
 
-    /** Fetches what a token stands for, as a document holds it. */
+    /** Fetches the attachment of a token in the form in which a document holds it. */
     CompletableFuture<DittoAttachmentFetchResult> fetch(
             Map<String, ?> token, @Nullable DittoAttachmentFetchProgressHandler progress) {
         Objects.requireNonNull(token, "token");

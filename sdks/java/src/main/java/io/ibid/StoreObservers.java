@@ -17,7 +17,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The observers of one store: makes each kind of listener out of the one kind that the engine knows. Thread-safe. */
+/** The observers of one store. It adapts each kind of listener to the engine's single kind. Thread-safe. */
 final class StoreObservers {
     private final OpenDatabase database;
     private final Set<DittoStoreObserver> active = ConcurrentHashMap.newKeySet();
@@ -68,7 +68,8 @@ final class StoreObservers {
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithDiff listener)
             throws DittoException {
         Objects.requireNonNull(listener, "listener");
-        // The interfaces are related for the sake of lambdas, so an object may come here under its other type.
+        // One listener interface extends the other to resolve lambdas, so a listener with a signal may arrive here
+        // under its supertype.
         if (listener instanceof DittoChangeListenerWithNextSignal signalled) {
             return addWithSignal(query, arguments, signalled);
         }
@@ -128,7 +129,7 @@ final class StoreObservers {
         }
     }
 
-    /** A view. */
+    /** Returns an unmodifiable view of the active observers. */
     Set<DittoStoreObserver> active() {
         return Collections.unmodifiableSet(active);
     }

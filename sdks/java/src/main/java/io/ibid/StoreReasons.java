@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.DittoException.StoreExceptionReason;
 
-/** Which reason each code of the store and of statements has. */
+/** Maps the error codes of the store and of statements to their reasons. */
 final class StoreReasons {
 
     private StoreReasons() {}

@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the statements of a store, in order or at once. Thread-safe. */
+/** Runs the statements of a store, either in the order of their submission or immediately. Thread-safe. */
 final class StoreStatements {
     private final OpenDatabase database;
     private final Stages stages;
@@ -42,16 +42,16 @@ final class StoreStatements {
             String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
         Objects.requireNonNull(query, "query");
         if (database.isPartOfTransaction()) {
-            // The transaction may hold up the others; what would wait for its end is refused.
+            // The transaction may block the statement queue, so this statement bypasses it. A statement that would wait
+            // for the transaction's end is rejected.
             return stages.submitBeside(() -> database.asPartOfTransaction(() -> run(query, arguments)), then);
         }
         if (beginsWith(query, "ALTER", "SHOW")) {
-            // Parameters are in force when the call returns, so that nothing that comes behind it escapes them.
+            // Parameters must take effect before the call returns, so that they apply to every later call.
             return stages.submitHere(() -> run(query, arguments), then);
         }
         if (beginsWith(query, "EXECUTE")) {
-            // A function may run for seconds. It starts in its turn, but the statements behind it do not wait for its
-            // end.
+            // A function may run for seconds. It starts in order, but later statements do not wait for its end.
             return stages.submitAside(begun -> {
                 begun.run();
                 return then.apply(run(query, arguments));
@@ -77,19 +77,19 @@ final class StoreStatements {
         return stage;
     }
 
-    /** Does long work on a thread of its own, which belongs to the transaction that the calling thread belongs to. */
+    /** Runs long work on a separate thread, which joins the calling thread's transaction if there is one. */
     <T> CompletableFuture<T> beside(Callable<T> work) {
         return stages.beside(database.isPartOfTransaction() ? () -> database.asPartOfTransaction(work) : work);
     }
 
-    /** Completes with what the handler makes of the result. */
+    /** Runs a statement, and completes with the handler's return value. */
     <R> CompletionStage<R> handle(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
         Objects.requireNonNull(handler, "handler");
         return submit(query, arguments, handler::onResult);
     }
 
-    /** The values that concurrent writes have left in one field. */
+    /** Returns the values that concurrent writes have left in one field. */
     CompletionStage<List<DittoCborSerializable>> siblings(String collection, Object documentId, String[] path) {
         Objects.requireNonNull(collection, "collection");
         Objects.requireNonNull(documentId, "documentId");
@@ -132,7 +132,7 @@ final class StoreStatements {
         }
     }
 
-    /** Blocks the calling thread. */
+    /** Runs a statement, and blocks the calling thread. */
     DittoQueryResult run(String query, @Nullable Map<String, ?> arguments) throws DittoException {
         return MainThread.callOff(() -> runHere(query, arguments, ExecuteOptions.STANDARD));
     }
@@ -158,7 +158,7 @@ final class StoreStatements {
         return result;
     }
 
-    /** Gives the statement the properties of a record or bean as arguments. */
+    /** Runs the statement with the properties of a record or bean as its arguments. */
     static <R> CompletionStage<R> withArguments(
             @Nullable Object arguments, Function<Map<String, ?>, CompletionStage<R>> statement) {
         if (arguments == null) {

@@ -33,7 +33,8 @@ final class StoreTransactions {
             @Nullable String hint, boolean readOnly, DittoTransactionFunction<T> function) {
         Objects.requireNonNull(function, "function");
         if (database.isPartOfTransaction()) {
-            // It would wait for what is queued behind the transaction around it; one that may write is refused.
+            // In the statement queue, it would wait behind the enclosing transaction. A nested read-write transaction
+            // is rejected.
             return stages.submitBeside(
                     () -> database.asPartOfTransaction(() -> run(hint, readOnly, function, () -> {})),
                     result -> result);
@@ -49,7 +50,7 @@ final class StoreTransactions {
                 new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), turn);
         holders.add(Thread.currentThread());
         try {
-            // What the function gave is kept beside what the engine asks for, which is only whether it counts.
+            // The engine needs only the decision to commit or roll back, so the function's result is kept separately.
             Object[] result = new Object[1];
             Committed<Object> committed = database.transaction(new TransactionOptions(readOnly, hint), scope -> {
                 begun.run();
@@ -73,7 +74,7 @@ final class StoreTransactions {
         }
     }
 
-    /** Rolls back those that are still in flight. */
+    /** Rolls back the transactions that are still running. */
     void abort() {
         holders.forEach(Thread::interrupt);
     }

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running transaction. The thread that holds the write lock runs its statements, one after the other as they come;
- * the application's function, and what hangs on the stages of its statements, run on other threads, which are marked,
- * so that whoever calls the store there is told instead of waiting for itself.
+ * One running transaction. The thread that holds the write lock runs its statements in the order of their submission.
+ * The application's function, and the callbacks on its statements' stages, run on other threads. Those threads are
+ * marked as part of the transaction, so that a write through the store fails instead of deadlocking.
  */
 final class TransactionTurn {
     private static final long LOOK_MS = 1_000;
@@ -44,7 +44,7 @@ final class TransactionTurn {
         this.marks = !readOnly;
     }
 
-    /** A failure of the application's function, or of its stage, on the way out of the transaction. */
+    /** Carries a failure of the application's function, or of its stage, out of the transaction. */
     private static final class FunctionFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -53,13 +53,13 @@ final class TransactionTurn {
         }
     }
 
-    /** What the function's failure is to those who wait for the transaction. */
+    /** Returns the exception with which the transaction's stage fails. */
     static Exception unwrapped(RuntimeException failure) {
         Throwable cause = failure instanceof FunctionFailure ? failure.getCause() : failure;
         return cause instanceof Exception e ? e : new CompletionException(cause);
     }
 
-    /** In the thread that holds the lock: from the function's call to its end. */
+    /** Calls the function, and runs its statements until it ends. Runs on the thread that holds the write lock. */
     @SuppressWarnings("FutureReturnValueIgnored") // adding to the queue does not fail
     <T> DittoTransaction.Result<T> serve(
             TransactionScope scope, DittoTransaction transaction, DittoTransactionFunction<T> function) {
@@ -67,7 +67,8 @@ final class TransactionTurn {
         callback(() -> call(function, transaction, outcome));
         outcome.whenComplete((result, failure) -> statements.add(wake));
         try {
-            // What the function has submitted is a part of the transaction, whether it waits for it or not.
+            // Every statement that the function has submitted belongs to the transaction, even if the function does not
+            // wait for it.
             for (Statement<?> next = next(scope); next != wake; next = next(scope)) {
                 if (next != null && outcome.isCompletedExceptionally()) {
                     next.refuse();
@@ -123,7 +124,7 @@ final class TransactionTurn {
         }
     }
 
-    /** The commit that the statements' results tell from now on. */
+    /** Sets the commit id that the statements' results report from now on. */
     void committed(long id) {
         commitId.set(id);
     }

@@ -35,7 +35,7 @@ final class TransportConditions {
         conditions = Collections.unmodifiableMap(changed);
     }
 
-    /** As {@link #set}, but a transport that has never had a condition stays without one. */
+    /** Like {@link #set}, but a transport that has never had a condition stays without one. */
     synchronized void replace(DittoConditionSource source, DittoTransportCondition condition) {
         if (conditions.containsKey(source)) {
             set(source, condition);
@@ -77,7 +77,10 @@ final class TransportConditions {
         };
     }
 
-    /** The conditions that were set, with the outcome of dialling for each transport that has no failure of its own. */
+    /**
+     * Returns the conditions that were set, with the outcome of dialling for each transport that has no failure of its
+     * own.
+     */
     private Map<DittoConditionSource, DittoTransportCondition> current() {
         Map<DittoConditionSource, DittoTransportCondition> dialled = new EnumMap<>(DittoConditionSource.class);
         for (AddressStatus status : addresses.get()) {

@@ -16,16 +16,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What this version makes of a transport configuration. */
+/** Interprets a transport configuration, and warns of settings that have no effect. */
 final class TransportSettings {
     private static final int RETRY_MS = 5_000;
 
-    /** What this process was told already. */
+    /** The warnings that this process has already logged. */
     private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
 
     private TransportSettings() {}
 
-    /** Where to listen, as {@code host:port}. */
+    /** Returns the addresses to listen on, as {@code host:port}. */
     static List<String> listen(DittoTransportConfig config) {
         DittoTcpListenConfig tcp = config.getListen().getTcp();
         return tcp.isEnabled() ? List.of(tcp.getInterfaceIp() + ":" + tcp.getPort()) : List.of();
@@ -39,7 +39,7 @@ final class TransportSettings {
         return lan.isMdnsEnabled() ? LanMode.MDNS : LanMode.LISTED_PEERS;
     }
 
-    /** Null for plain HTTP. */
+    /** Returns the TLS files, or null for plain HTTP. */
     static HttpOptions.@Nullable TlsFiles tlsFiles(DittoHttpListenConfig http) {
         String certificate = http.getTlsCertificatePath();
         String key = http.getTlsKeyPath();
@@ -55,8 +55,8 @@ final class TransportSettings {
     }
 
     /**
-     * The retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the default
-     * interval.
+     * Returns the retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the
+     * default interval.
      */
     static long retryIntervalMs(DittoTransportConfig config) {
         int configured = config.getConnect().getRetryIntervalMs();
@@ -64,10 +64,10 @@ final class TransportSettings {
     }
 
     /**
-     * Radios are on by default, so a missing driver is mentioned once, and only if the peer has no other way to meet
-     * others.
+     * Warns of enabled radios without a driver. Radios are on by default, so it warns only once, and only if the peer
+     * has no other way to reach peers.
      *
-     * @param server the URL that the instance was made for; null: none
+     * @param server the URL of the instance's server, or null
      */
     static void warnOfMissingDrivers(DittoTransportConfig config, @Nullable String server, List<RadioStatus> radios) {
         List<RadioStatus> enabled = radios.stream()

@@ -5,7 +5,7 @@ import io.ibid.peer.sdk.ValueAccessor;
 import io.ibid.serialization.DittoCborSerializable;
 import org.jspecify.annotations.Nullable;
 
-/** From the engine's values to the API's. */
+/** Converts the engine's values to the API's. */
 final class Values {
 
     static {

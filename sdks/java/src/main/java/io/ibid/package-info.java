@@ -1,7 +1,8 @@
 /**
- * The API of the embedded database. {@link io.ibid.DittoFactory#create} opens one; its getters are the API of version
- * 5, whose calls give stages, its public fields {@code store} and {@code sync} the same in blocking calls. The classes
- * here only translate: each method calls one of {@code io.ibid.peer.runtime.OpenDatabase} and wraps what it gives.
+ * The API of the embedded database. {@link io.ibid.DittoFactory#create} opens a {@link io.ibid.Ditto}. Its getters lead
+ * to the API of version 5, whose calls return completion stages. Its public fields {@code store} and {@code sync} offer
+ * the same operations as blocking calls. The classes of this package only adapt: they call the open database, and wrap
+ * its results.
  */
 @NullMarked
 package io.ibid;

@@ -6,10 +6,13 @@ import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.util.List;
 
-/** Tells whether two peers see the same: the first 64 bits of the SHA-256 of the documents' canonical CBOR. */
+/**
+ * Hashes documents, so that peers can compare their results. The hash is the first 64 bits of the SHA-256 of the
+ * documents' canonical CBOR.
+ */
 final class ContentHash {
     private static final int BITS = 64;
-    /** Proquints: 16 bits are five letters, consonants and vowels in turn (Wilkerson 2009). */
+    /** Proquints encode 16 bits as five letters that alternate between consonants and vowels (Wilkerson 2009). */
     private static final String CONSONANTS = "bdfghjklmnprstvz";
 
     private static final String VOWELS = "aiou";

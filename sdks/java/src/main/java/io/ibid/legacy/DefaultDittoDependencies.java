@@ -11,12 +11,12 @@ import java.util.Objects;
 public class DefaultDittoDependencies implements DittoDependencies {
     private final File baseDir;
 
-    /** @param baseDir made when it is missing */
+    /** @param baseDir the parent directory, which is created if it is missing */
     public DefaultDittoDependencies(File baseDir) {
         this.baseDir = Objects.requireNonNull(baseDir, "baseDir");
     }
 
-    /** What this was made with. */
+    /** Returns the directory that was passed to the constructor. */
     public final File getBaseDir() {
         return baseDir;
     }
@@ -26,7 +26,7 @@ public class DefaultDittoDependencies implements DittoDependencies {
         return new File(baseDir, "ditto").getAbsolutePath();
     }
 
-    /** @throws UncheckedIOException when that cannot be done */
+    /** @throws UncheckedIOException if the directory cannot be created */
     @Override
     public void ensureDirectoryExists(String path) {
         try {

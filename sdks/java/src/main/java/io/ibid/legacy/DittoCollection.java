@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A collection of documents, by its name; it exists as soon as a document is in it. Equal to any other of the name. */
+/**
+ * A named collection of documents. It exists as soon as it has a document. Two objects of one database are equal if
+ * their names are.
+ */
 public final class DittoCollection {
     private final Engine engine;
     private final String name;
@@ -22,29 +25,32 @@ public final class DittoCollection {
         this.name = name;
     }
 
-    /** As it was given. */
+    /** Returns the collection's name. */
     public String getName() {
         return name;
     }
 
-    /** Inserts a document, or merges it into the one of its {@code _id}; without one it gets an id. Gives the id. */
+    /**
+     * Inserts a document, or merges it into the existing one with its {@code _id}. A document without an {@code _id}
+     * gets a new one. Returns the id.
+     */
     public DittoDocumentId upsert(Map<String, ?> document) {
         return upsert(document, DittoWriteStrategy.Merge);
     }
 
-    /** {@link #upsert(Map)}, with something else to do when the document exists. */
+    /** Like {@link #upsert(Map)}, with a strategy for the case that the document exists. */
     public DittoDocumentId upsert(Map<String, ?> document, DittoWriteStrategy strategy) {
         Objects.requireNonNull(document, "document");
         Objects.requireNonNull(strategy, "strategy");
         return engine.translated(() -> Writes.upsert(engine, name, document, strategy));
     }
 
-    /** {@link #upsert(Map)}; the log calls it by the hint when it takes long. */
+    /** Like {@link #upsert(Map)}. The hint identifies the write in the log if it is slow. */
     public DittoDocumentId upsert(Map<String, ?> document, String hint) {
         return upsert(document, DittoWriteStrategy.Merge, hint);
     }
 
-    /** {@link #upsert(Map, DittoWriteStrategy)}; the log calls it by the hint when it takes long. */
+    /** Like {@link #upsert(Map, DittoWriteStrategy)}. The hint identifies the write in the log if it is slow. */
     public DittoDocumentId upsert(Map<String, ?> document, DittoWriteStrategy strategy, String hint) {
         Objects.requireNonNull(document, "document");
         Objects.requireNonNull(strategy, "strategy");
@@ -58,20 +64,20 @@ public final class DittoCollection {
         return upsert(document);
     }
 
-    /** All documents. */
+    /** Selects all documents. */
     public DittoPendingCursorOperation findAll() {
         return new DittoPendingCursorOperation(engine, LegacySelection.all(name));
     }
 
     /**
-     * The documents for which a condition holds: {@code color == 'red' && mileage > 3}. One that cannot be read is
-     * refused at once, with its place ({@code query/invalid}).
+     * Selects the documents that match a condition, such as {@code color == 'red' && mileage > 3}. An invalid condition
+     * fails immediately with {@code query/invalid}, and the message has its position.
      */
     public DittoPendingCursorOperation find(String query) {
         return find(query, Map.of());
     }
 
-    /** Likewise; the condition's {@code $args.name} is the argument of that name. */
+    /** Like {@link #find(String)}. In the condition, {@code $args.name} stands for the argument of that name. */
     public DittoPendingCursorOperation find(String query, @Nullable Map<String, ?> arguments) {
         Objects.requireNonNull(query, "query");
         return new DittoPendingCursorOperation(engine, engine.translated(() -> {
@@ -80,14 +86,14 @@ public final class DittoCollection {
         }));
     }
 
-    /** The document with an id. */
+    /** Selects the document with this id. */
     public DittoPendingIdSpecificOperation findById(DittoDocumentId id) {
         Objects.requireNonNull(id, "id");
         return new DittoPendingIdSpecificOperation(
                 engine, engine.translated(() -> LegacySelection.of(name, id.toValue())));
     }
 
-    /** The document with an id, given as a plain object. */
+    /** Selects the document with this id, given as a plain object. */
     public DittoPendingIdSpecificOperation findById(Object id) {
         return findById(id instanceof DittoDocumentId known ? known : engine.translated(() -> new DittoDocumentId(id)));
     }
@@ -108,10 +114,10 @@ public final class DittoCollection {
     }
 
     /**
-     * Takes in a copy of a file; a document gets it when the attachment is set as the value of a field. Blocks until
-     * the copy is on disk.
+     * Creates an attachment from a copy of a file, and blocks until the copy is on disk. Set the attachment as the
+     * value of a field to add it to a document.
      *
-     * @param metadata strings for whoever finds the token
+     * @param metadata strings that become part of the token
      */
     public DittoAttachment newAttachment(String path, @Nullable Map<String, String> metadata) {
         return engine.store().newAttachment(path, metadata);
@@ -122,15 +128,15 @@ public final class DittoCollection {
         return newAttachment(content, null);
     }
 
-    /** {@link #newAttachment(String, Map)} of what the stream gives, which is closed then. */
+    /** Like {@link #newAttachment(String, Map)}, but reads the content from a stream, and then closes the stream. */
     public DittoAttachment newAttachment(InputStream content, @Nullable Map<String, String> metadata) {
         return engine.store().newAttachment(content, metadata);
     }
 
     /**
-     * Begins to bring the content of a token here, from whichever peer has it, and tells the handler how it goes.
+     * Starts fetching an attachment from any peer that has it, and reports progress and the outcome to the handler.
      *
-     * @param token of {@link DittoPathValue#getAttachmentToken}
+     * @param token from {@link DittoPathValue#getAttachmentToken}
      */
     public DittoAttachmentFetcher fetchAttachment(
             DittoAttachmentToken token, DittoAttachmentFetchEventHandler handler) {

@@ -1,6 +1,6 @@
 package io.ibid.legacy;
 
-/** Hears which collections there are. */
+/** Receives the list of collections. */
 @FunctionalInterface
 public interface DittoCollectionsCallback {
 

@@ -3,15 +3,15 @@ package io.ibid.legacy;
 import java.util.List;
 
 /**
- * What has changed of the collections.
+ * Describes how the list of collections has changed.
  *
- * @param isInitial whether it is the first call
- * @param getCollections those there are, as {@link DittoPendingCollectionsOperation} sorts them
- * @param getOldCollections those of the last call; empty in the first
+ * @param isInitial whether this is the first call
+ * @param getCollections the current collections, as {@link DittoPendingCollectionsOperation} sorts them
+ * @param getOldCollections the collections of the previous call; empty in the first call
  * @param getInsertions indices in the new list
  * @param getDeletions indices in the old list
- * @param getUpdates always empty: nothing of a collection but its name counts here
- * @param getMoves those in another order
+ * @param getUpdates always empty, because only the names of collections are compared
+ * @param getMoves the collections whose relative order has changed
  */
 public record DittoCollectionsEvent(
         boolean isInitial,

@@ -1,9 +1,9 @@
 package io.ibid.legacy;
 
-/** Hears which collections there are, and says when it can take the next state. */
+/** Receives the list of collections, and signals when it is ready for the next one. */
 @FunctionalInterface
 public interface DittoCollectionsWithNextSignalCallback {
 
-    /** Nothing more is delivered until the signal was given. */
+    /** Receives a change. No further change is delivered until {@code signalNext} is called. */
     void update(DittoCollectionsEvent event, DittoSignalNextCallback signalNext) throws Exception;
 }

@@ -3,14 +3,14 @@ package io.ibid.legacy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that several peers can add to at the same time: all their increments count. A new one, as the value of a
- * field in an upsert, makes the field a counter that begins at 0; where there is one already it stays as it is. DQL
- * calls it PN_COUNTER.
+ * A number that several peers can increment concurrently, without losing an increment. As the value of a field in an
+ * upsert, a new counter makes that field a counter that starts at 0, and leaves an existing counter unchanged. DQL
+ * calls this type PN_COUNTER.
  */
 public sealed class DittoCounter permits DittoMutableCounter {
     private final double value;
 
-    /** A counter that has counted nothing. */
+    /** Creates a counter with the value 0. */
     public DittoCounter() {
         this(0);
     }
@@ -19,7 +19,7 @@ public sealed class DittoCounter permits DittoMutableCounter {
         this.value = value;
     }
 
-    /** What has been counted, as far as this peer knows. */
+    /** Returns the sum of the increments that this peer knows of. */
     public double getValue() {
         return value;
     }

@@ -1,13 +1,14 @@
 package io.ibid.legacy;
 
 /**
- * Where a database that is opened with {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} finds its place.
+ * Supplies the directory of a database that is opened with
+ * {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)}.
  */
 public interface DittoDependencies {
 
-    /** The database's own directory; one process at a time can open it. */
+    /** Returns the database's own directory. Only one process at a time can open it. */
     String persistenceDirectory();
 
-    /** Makes the directory and those around it where they are missing. */
+    /** Creates the directory and its parents if they are missing. */
     void ensureDirectoryExists(String path);
 }

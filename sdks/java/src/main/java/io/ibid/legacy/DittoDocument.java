@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A document as it was when it was read. Immutable. */
 public final class DittoDocument {
-    /** Its {@code _id}. */
+    /** The document's {@code _id}. */
     public final DittoDocumentId id;
 
     private final ResultRow row;
@@ -30,7 +30,7 @@ public final class DittoDocument {
         return id;
     }
 
-    /** All fields with {@code _id}, as plain objects; unmodifiable. */
+    /** Returns all fields, including {@code _id}, as plain objects. Unmodifiable. */
     public Map<String, @Nullable Object> getValue() {
         Map<String, @Nullable Object> plain = value;
         if (plain == null) { // two threads may both make it; they make the same
@@ -39,7 +39,7 @@ public final class DittoDocument {
         return plain;
     }
 
-    /** The path to a field. */
+    /** Returns the path to a field. */
     public DittoDocumentPath get(String key) {
         return new DittoDocumentPath(getValue().get(key));
     }
@@ -58,7 +58,7 @@ public final class DittoDocument {
         return content().hashCode();
     }
 
-    /** The content as JSON. */
+    /** Returns the content as JSON. */
     @Override
     public String toString() {
         return Json.write(content());

@@ -7,15 +7,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id of a document: a string, an integer, a boolean, a list or a map of such. Ids are equal when their content is.
+ * The id of a document: a string, an integer, a boolean, or a list or map of such values. Two ids are equal if their
+ * content is.
  */
 public final class DittoDocumentId {
     private final Value value;
 
-    /**
-     * @param value the content, or another id; what cannot be one is refused where it is used
-     *     ({@code store/document-id})
-     */
+    /** @param value the content, or another id. An invalid id fails with {@code store/document-id} when it is used */
     public DittoDocumentId(Object value) {
         this(PlainContent.value(Objects.requireNonNull(value, "value")));
     }
@@ -28,7 +26,7 @@ public final class DittoDocumentId {
         return value;
     }
 
-    /** The content as a plain object. */
+    /** Returns the content as a plain object. */
     public Object getValue() {
         Object plain = PlainValues.of(value);
         if (plain == null) {
@@ -38,8 +36,8 @@ public final class DittoDocumentId {
     }
 
     /**
-     * The id as a condition has it: {@code collection.find("_id == " + id.toQueryCompatibleString())}. Texts and
-     * numbers only.
+     * Returns the id as a literal for a condition: {@code collection.find("_id == " + id.toQueryCompatibleString())}.
+     * That works only for strings and numbers.
      */
     public String toQueryCompatibleString() {
         return Json.write(value);
@@ -55,13 +53,13 @@ public final class DittoDocumentId {
         return value.hashCode();
     }
 
-    /** A string as it is, everything else as JSON. */
+    /** Returns a string id unchanged, and any other id as JSON. */
     @Override
     public String toString() {
         return value instanceof Value.Text(String text) ? text : Json.write(value);
     }
 
-    /** The one in a document. */
+    /** Returns the id of a document. */
     static DittoDocumentId of(Value.Struct document) {
         return new DittoDocumentId(document.get("_id"));
     }

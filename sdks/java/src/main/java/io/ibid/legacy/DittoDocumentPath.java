@@ -2,7 +2,7 @@ package io.ibid.legacy;
 
 import org.jspecify.annotations.Nullable;
 
-/** A path of a document that is read: {@code document.get("owner").get("name").getStringValue()}. Immutable. */
+/** A read-only path in a document: {@code document.get("owner").get("name").getStringValue()}. Immutable. */
 public final class DittoDocumentPath extends DittoPathValue {
     private final @Nullable Object value;
 
@@ -10,12 +10,12 @@ public final class DittoDocumentPath extends DittoPathValue {
         this.value = value;
     }
 
-    /** The path to a field of the map that stands here. */
+    /** Returns the path to a field of the map at this path. */
     public DittoDocumentPath get(String key) {
         return new DittoDocumentPath(step(value, key));
     }
 
-    /** The path to an element, counted from 0, of the list that stands here. */
+    /** Returns the path to an element of the list at this path, counted from 0. */
     public DittoDocumentPath get(int index) {
         return new DittoDocumentPath(step(value, index));
     }
@@ -25,7 +25,7 @@ public final class DittoDocumentPath extends DittoPathValue {
         return value;
     }
 
-    /** The counter; null when no number stands here. */
+    /** Returns the counter at this path, or null if the value is not a number. */
     public @Nullable DittoCounter getCounter() {
         return value instanceof Number number ? new DittoCounter(number.doubleValue()) : null;
     }

@@ -7,21 +7,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With whom a database syncs, and how it shows who it is, as version 4 has it. {@link #config()} tells what version 5
- * says instead. The dependencies of an identity play no part: those of
- * {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)} count.
+ * An identity of version 4, which specifies the peers that a database syncs with, and how it authenticates.
+ * {@link #config()} returns the equivalent of version 5. An identity's dependencies are ignored in favour of those
+ * passed to {@link io.ibid.Ditto#Ditto(DittoDependencies, DittoIdentity)}.
  */
 public sealed interface DittoIdentity {
 
-    /** The same for {@link io.ibid.DittoFactory#create}, without a directory. */
+    /** Returns the equivalent configuration for {@link io.ibid.DittoFactory#create}, without a directory. */
     DittoConfig config();
 
     /**
      * Logs in at a server with a token that all devices share, for development.
      *
-     * @param enableDittoCloudSync plays no part: there is no other server than the one at {@code customAuthUrl}
-     * @param customAuthUrl the server, {@code https} unless it runs on this machine; null: none, and small peers of
-     *     this machine sync with each other
+     * @param enableDittoCloudSync ignored, because the only server is the one at {@code customAuthUrl}
+     * @param customAuthUrl the server's URL, {@code https} unless it runs on this machine. With null there is no
+     *     server, and only the small peers on this machine sync with each other
      */
     record OnlinePlayground(
             DittoDependencies dependencies,
@@ -36,12 +36,12 @@ public sealed interface DittoIdentity {
             Objects.requireNonNull(token, "token");
         }
 
-        /** Without a server. */
+        /** Creates an identity without a server. */
         public OnlinePlayground(DittoDependencies dependencies, String appId, String token) {
             this(dependencies, appId, token, true, null);
         }
 
-        /** Without a server. */
+        /** Creates an identity without a server. */
         public OnlinePlayground(
                 DittoDependencies dependencies, String appId, String token, boolean enableDittoCloudSync) {
             this(dependencies, appId, token, enableDittoCloudSync, null);
@@ -58,7 +58,7 @@ public sealed interface DittoIdentity {
             return new DittoConfig.Builder(appId).serverConnect(customAuthUrl).build();
         }
 
-        /** Without the token. */
+        /** Omits the token. */
         @Override
         public String toString() {
             return "OnlinePlayground[appId=" + appId + ", customAuthUrl=" + customAuthUrl + "]";
@@ -66,10 +66,10 @@ public sealed interface DittoIdentity {
     }
 
     /**
-     * Logs in at a server in a callback.
+     * Logs in at a server through a callback.
      *
-     * @param enableDittoCloudSync plays no part
-     * @param customAuthUrl the server, {@code https} unless it runs on this machine
+     * @param enableDittoCloudSync ignored
+     * @param customAuthUrl the server's URL, {@code https} unless it runs on this machine
      */
     record OnlineWithAuthentication(
             DittoDependencies dependencies,
@@ -91,14 +91,14 @@ public sealed interface DittoIdentity {
         }
     }
 
-    /** Small peers of this machine sync with each other, and nobody shows who they are: for development. */
+    /** The small peers on this machine sync with each other without authentication, for development. */
     record OfflinePlayground(DittoDependencies dependencies, String appId) implements DittoIdentity {
 
         public OfflinePlayground {
             Objects.requireNonNull(appId, "appId");
         }
 
-        /** The app id is the one with zeros only. */
+        /** Uses the app id that consists of zeros. */
         public OfflinePlayground(DittoDependencies dependencies) {
             this(dependencies, "00000000-0000-0000-0000-000000000000");
         }
@@ -110,7 +110,7 @@ public sealed interface DittoIdentity {
     }
 
     /**
-     * Small peers that have a key in common sync with each other.
+     * Small peers that share a key sync with each other.
      *
      * @param sharedKey see {@link DittoConfig.Connect.SmallPeersOnly}
      */
@@ -128,7 +128,7 @@ public sealed interface DittoIdentity {
                     .build();
         }
 
-        /** Without the key. */
+        /** Omits the key. */
         @Override
         public String toString() {
             return "SharedKey[appId=" + appId + "]";

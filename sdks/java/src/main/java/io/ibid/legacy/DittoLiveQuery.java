@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running live query. It runs until it is stopped or the database is closed, whether or not anybody keeps this
- * object.
+ * A running live query. It runs until it is stopped or the database is closed, even if the application keeps no
+ * reference to it.
  */
 public final class DittoLiveQuery implements AutoCloseable {
     private final Engine engine;
@@ -28,14 +28,14 @@ public final class DittoLiveQuery implements AutoCloseable {
         this.subscription = subscription;
     }
 
-    /** Is given each result that differs from the last one, the first one in any case. */
+    /** Receives the first result, and each later one that differs from its predecessor. */
     interface Receiver {
-        /** @param difference to the last result; null in the first call */
+        /** @param difference the change from the previous result; null in the first call */
         void changed(List<ResultRow> rows, @Nullable Difference difference, DittoSignalNextCallback signalNext)
                 throws Exception;
     }
 
-    /** @param subscription ends with the live query; null: none */
+    /** @param subscription is cancelled when the live query stops; null for none */
     static DittoLiveQuery start(
             Engine engine,
             String statement,
@@ -48,7 +48,7 @@ public final class DittoLiveQuery implements AutoCloseable {
         return live;
     }
 
-    /** How it is called. */
+    /** The condition and the collection that the live query's getters return. */
     record Names(String query, String collection) {}
 
     private synchronized void observe(String statement, Value.Struct arguments, Receiver receiver) {
@@ -69,22 +69,25 @@ public final class DittoLiveQuery implements AutoCloseable {
         engine.opened(this);
     }
 
-    /** The condition as it was given; empty when there is none. */
+    /** Returns the condition as it was given; empty if there is none. */
     public String getQuery() {
         return query;
     }
 
-    /** What it watches. */
+    /** Returns the name of the observed collection. */
     public String getCollectionName() {
         return collectionName;
     }
 
-    /** Whether it, or the instance, was closed. */
+    /** Returns whether this live query or its database was closed. */
     public synchronized boolean isStopped() {
         return stopped;
     }
 
-    /** No call begins after this returned, but one that has begun may still run. Idempotent. */
+    /**
+     * Stops the live query. No callback begins after this returns, but one that has begun may still be running.
+     * Idempotent.
+     */
     public void stop() {
         synchronized (this) {
             if (stopped) {

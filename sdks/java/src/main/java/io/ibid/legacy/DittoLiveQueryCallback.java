@@ -2,10 +2,10 @@ package io.ibid.legacy;
 
 import java.util.List;
 
-/** Hears what a live query selects. */
+/** Receives the results of a live query. */
 @FunctionalInterface
 public interface DittoLiveQueryCallback {
 
-    /** There is a result, and this is what has changed since the last call. */
+    /** Receives the current documents, and the changes since the previous call. */
     void update(List<DittoDocument> documents, DittoLiveQueryEvent event) throws Exception;
 }

@@ -4,27 +4,27 @@ import io.ibid.core.live.Difference;
 import java.math.BigInteger;
 import java.util.List;
 
-/** What has changed since the last call of a live query. */
+/** The changes since the previous callback of a live query. */
 public sealed interface DittoLiveQueryEvent {
 
-    /** Whether it is the first call. */
+    /** Returns whether this is the first callback. */
     default boolean isInitial() {
         return this instanceof Initial;
     }
 
-    /** A number that is the same on all peers for the same documents in the same order: 64 bits, not negative. */
+    /** Returns a non-negative 64-bit hash. It is the same on all peers for the same documents in the same order. */
     default BigInteger hash(List<DittoDocument> documents) {
         return ContentHash.of(documents);
     }
 
-    /** The {@link #hash} as four words that people can read to each other. */
+    /** Returns the {@link #hash} as four words that people can read to each other. */
     default String hashMnemonic(List<DittoDocument> documents) {
         return ContentHash.mnemonic(hash(documents));
     }
 
     /**
-     * The first call: these are the documents that matched when the live query began. It comes once and before all
-     * others.
+     * The event of the first callback, which has the documents that matched when the live query began. It occurs once,
+     * before all others.
      */
     final class Initial implements DittoLiveQueryEvent {
         static final Initial EVENT = new Initial();
@@ -38,26 +38,30 @@ public sealed interface DittoLiveQueryEvent {
     }
 
     /**
-     * A later call. To make the new list out of the old one: take out what is deleted and what moves away; then, in
-     * ascending order, put what is inserted and what moves in at its index in the new list, and replace what is
-     * updated.
+     * The event of a later callback. To turn the old list into the new one, first remove the deleted and the moved
+     * documents. Then, in ascending order, add the inserted and the moved documents at their indices in the new list,
+     * and replace the updated ones.
      */
     final class Update implements DittoLiveQueryEvent {
-        /** The documents of the last call. */
+        /** The documents of the previous callback. */
         public final List<DittoDocument> oldDocuments;
 
-        /** Indices in the new list, ascending. */
+        /** The indices of the inserted documents in the new list, in ascending order. */
         public final List<Integer> insertions;
 
-        /** Indices in the old list, ascending. */
+        /** The indices of the deleted documents in the old list, in ascending order. */
         public final List<Integer> deletions;
 
         /**
-         * Indices in the new list, ascending, of documents with another content than before; also of such that moved.
+         * The indices in the new list of the documents whose content changed, in ascending order. They include
+         * documents that also moved.
          */
         public final List<Integer> updates;
 
-        /** Documents that are in another order; one that is merely pushed along by others is not among them. */
+        /**
+         * The documents whose relative order changed. A document whose index shifts only because of others does not
+         * count as moved.
+         */
         public final List<DittoLiveQueryMove> moves;
 
         Update(List<DittoDocument> old, Difference difference) {
@@ -68,27 +72,27 @@ public sealed interface DittoLiveQueryEvent {
             this.moves = moves(difference);
         }
 
-        /** {@link #oldDocuments}. */
+        /** Returns {@link #oldDocuments}. */
         public List<DittoDocument> getOldDocuments() {
             return oldDocuments;
         }
 
-        /** {@link #insertions}. */
+        /** Returns {@link #insertions}. */
         public List<Integer> getInsertions() {
             return insertions;
         }
 
-        /** {@link #deletions}. */
+        /** Returns {@link #deletions}. */
         public List<Integer> getDeletions() {
             return deletions;
         }
 
-        /** {@link #updates}. */
+        /** Returns {@link #updates}. */
         public List<Integer> getUpdates() {
             return updates;
         }
 
-        /** {@link #moves}. */
+        /** Returns {@link #moves}. */
         public List<DittoLiveQueryMove> getMoves() {
             return moves;
         }

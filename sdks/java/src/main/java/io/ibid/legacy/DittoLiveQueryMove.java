@@ -1,7 +1,7 @@
 package io.ibid.legacy;
 
 /**
- * A document that is in another order with the others than before.
+ * A document whose order relative to the other documents has changed.
  *
  * @param getFrom its index in the old list
  * @param getTo its index in the new list

@@ -2,11 +2,11 @@ package io.ibid.legacy;
 
 import java.util.List;
 
-/** Hears what a live query selects, and says when it can take the next result. */
+/** Receives the results of a live query, and signals when it is ready for the next one. */
 @FunctionalInterface
 public interface DittoLiveQueryWithNextSignalCallback {
 
-    /** There is a result; nothing more is delivered until the signal was given. */
+    /** Receives a result. No further result is delivered until {@code signalNext} is called. */
     void update(List<DittoDocument> documents, DittoLiveQueryEvent event, DittoSignalNextCallback signalNext)
             throws Exception;
 }

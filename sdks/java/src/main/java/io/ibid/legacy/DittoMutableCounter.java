@@ -2,7 +2,7 @@ package io.ibid.legacy;
 
 import java.util.List;
 
-/** A counter in an update. */
+/** A counter of a document that is being updated. */
 public final class DittoMutableCounter extends DittoCounter {
     private final DocumentEdit edit;
     private final List<Object> path;
@@ -12,13 +12,13 @@ public final class DittoMutableCounter extends DittoCounter {
         this.path = path;
     }
 
-    /** With what this update has added so far. */
+    /** Returns the value, including the increments of this update so far. */
     @Override
     public double getValue() {
         return edit.value(path) instanceof Number number ? number.doubleValue() : 0;
     }
 
-    /** Adds to it; a negative amount subtracts. Where there is no counter yet, one begins at 0. */
+    /** Adds the amount, which may be negative. If the field is not a counter yet, a new one starts at 0. */
     public void increment(double amount) {
         edit.increment(path, amount);
     }

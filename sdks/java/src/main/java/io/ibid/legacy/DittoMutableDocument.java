@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document in an update: its paths can be read and written. Confined to the callback; it shows what the update has
- * done so far.
+ * A document that is being updated, whose paths can be read and written. Reads reflect the update's changes so far. Use
+ * it only inside the callback.
  */
 public final class DittoMutableDocument {
-    /** Its {@code _id}, which cannot be changed. */
+    /** The document's {@code _id}, which cannot be changed. */
     public final DittoDocumentId id;
 
     private final DocumentEdit edit;
@@ -25,12 +25,12 @@ public final class DittoMutableDocument {
         return id;
     }
 
-    /** All fields with {@code _id}, as plain objects: a view that cannot be changed. */
+    /** Returns an unmodifiable view of all fields, including {@code _id}, as plain objects. */
     public Map<String, @Nullable Object> getValue() {
         return Collections.unmodifiableMap(edit.content());
     }
 
-    /** The path to a field. */
+    /** Returns the path to a field. */
     public DittoMutableDocumentPath get(String key) {
         return new DittoMutableDocumentPath(edit, List.of(key));
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A path of a document in an update: {@code document.get("owner").get("name").set("Bob")}. */
+/** A path in a document that is being updated: {@code document.get("owner").get("name").set("Bob")}. */
 public final class DittoMutableDocumentPath extends DittoPathValue {
     private final DocumentEdit edit;
     private final List<Object> path;
@@ -14,12 +14,18 @@ public final class DittoMutableDocumentPath extends DittoPathValue {
         this.path = path;
     }
 
-    /** The path to a field of the map that stands here; writing behind it makes a map of what stands here. */
+    /**
+     * Returns the path to a field of the map at this path. Writing that field replaces any other value at this path by
+     * a map.
+     */
     public DittoMutableDocumentPath get(String key) {
         return longer(key);
     }
 
-    /** The path to an element, counted from 0, of the list that stands here. Writing behind the last one adds one. */
+    /**
+     * Returns the path to an element of the list at this path, counted from 0. Writing just past the last element
+     * appends one.
+     */
     public DittoMutableDocumentPath get(int index) {
         return longer(index);
     }
@@ -36,18 +42,18 @@ public final class DittoMutableDocumentPath extends DittoPathValue {
     }
 
     /**
-     * Replaces what stands here; a {@link DittoCounter} makes it a new counter. A change inside a list writes the whole
-     * list.
+     * Replaces the value at this path. A {@link DittoCounter} starts a new counter. A change inside a list writes the
+     * whole list.
      */
     public void set(@Nullable Object value) {
         edit.set(path, value);
     }
 
     /**
-     * Likewise.
+     * Like {@link #set(Object)}, but optionally only as a default.
      *
-     * @param isDefault writes only when nothing stands here, and not over what another peer has written before and this
-     *     one has seen
+     * @param isDefault if true, the value is written only if the path has none on this peer, so it does not overwrite a
+     *     write that this peer has seen
      */
     public void set(@Nullable Object value, boolean isDefault) {
         if (!isDefault || getValue() == null) {
@@ -55,17 +61,17 @@ public final class DittoMutableDocumentPath extends DittoPathValue {
         }
     }
 
-    /** Removes the field, or the element from its list. Does nothing when there is none. */
+    /** Removes the field, or the element from its list. Does nothing if there is none. */
     public void remove() {
         edit.remove(path);
     }
 
-    /** The counter that stands here, or that the first increment begins. */
+    /** Returns the counter at this path. If there is none, the first increment creates it. */
     public DittoMutableCounter counter() {
         return new DittoMutableCounter(edit, path);
     }
 
-    /** The counter; null when no number stands here. */
+    /** Returns the counter at this path, or null if the value is not a number. */
     public @Nullable DittoMutableCounter getCounter() {
         return getValue() instanceof Number ? counter() : null;
     }

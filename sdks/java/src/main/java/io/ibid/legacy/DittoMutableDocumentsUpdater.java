@@ -6,6 +6,6 @@ import java.util.List;
 @FunctionalInterface
 public interface DittoMutableDocumentsUpdater {
 
-    /** Called once, in the transaction: what it throws undoes everything. */
+    /** Called once, inside the transaction. An exception rolls all changes back. */
     void update(List<DittoMutableDocument> documents) throws Exception;
 }

@@ -2,10 +2,10 @@ package io.ibid.legacy;
 
 import java.util.List;
 
-/** Hears which peers this one is connected to. */
+/** Receives the peers that this peer is connected to. */
 @FunctionalInterface
 public interface DittoPeersCallback {
 
-    /** These peers, by their keys. */
+    /** Receives the connected peers, sorted by key. */
     void update(List<DittoRemotePeer> peers) throws Exception;
 }

@@ -3,7 +3,7 @@ package io.ibid.legacy;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 
-/** Watches the connected peers until it is closed. */
+/** Observes the connected peers until it is closed. */
 public final class DittoPeersObserver implements AutoCloseable {
     private static final String CONNECTED = "SELECT _id, is_ditto_server FROM system:data_sync_info"
             + " WHERE documents.sync_session_status = 'Connected' ORDER BY _id";
@@ -34,7 +34,7 @@ public final class DittoPeersObserver implements AutoCloseable {
                 fields.get("is_ditto_server").equals(Value.TRUE));
     }
 
-    /** Whether it, or the instance, was closed. */
+    /** Returns whether this observer or its database was closed. */
     public boolean isStopped() {
         return live.isStopped();
     }
@@ -44,7 +44,7 @@ public final class DittoPeersObserver implements AutoCloseable {
         live.stop();
     }
 
-    /** No call begins after this returned. Idempotent. */
+    /** Stops the observer. No callback begins after this returns. Idempotent. */
     @Override
     public void close() {
         live.stop();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The collections that have documents here, by name. Confined to one thread until it runs. */
+/**
+ * A query for the collections that have documents in the local store, sorted by name. Use it on one thread until it
+ * runs.
+ */
 public final class DittoPendingCollectionsOperation {
     private final Engine engine;
     private DittoSortDirection direction = DittoSortDirection.Ascending;
@@ -18,19 +21,19 @@ public final class DittoPendingCollectionsOperation {
         this.engine = engine;
     }
 
-    /** In this order of their names. */
+    /** Sets the direction in which the names are sorted. */
     public DittoPendingCollectionsOperation sort(DittoSortDirection names) {
         direction = Objects.requireNonNull(names, "direction");
         return this;
     }
 
-    /** At most so many; a negative number means all. */
+    /** Limits the number of collections. A negative limit means all. */
     public DittoPendingCollectionsOperation limit(int most) {
         limit = most;
         return this;
     }
 
-    /** Leaves out so many before the first one. */
+    /** Skips this many collections. */
     public DittoPendingCollectionsOperation offset(int leftOut) {
         offset = leftOut;
         return this;
@@ -43,7 +46,7 @@ public final class DittoPendingCollectionsOperation {
                 + (offset <= 0 ? "" : " OFFSET " + offset);
     }
 
-    /** Those there are now. */
+    /** Returns the current collections. */
     public List<DittoCollection> exec() {
         return collections(engine.run(statement(), Value.Struct.EMPTY).rows());
     }
@@ -55,7 +58,7 @@ public final class DittoPendingCollectionsOperation {
                 .toList();
     }
 
-    /** Calls back soon with the collections, and again when there are others. */
+    /** Calls the callback with the collections soon after registration, and again whenever the list changes. */
     public DittoLiveQuery observeLocal(DittoCollectionsCallback callback) {
         Objects.requireNonNull(callback, "callback");
         return observeLocalWithNextSignal((event, signalNext) -> {
@@ -64,7 +67,7 @@ public final class DittoPendingCollectionsOperation {
         });
     }
 
-    /** Likewise, but after a call the next one waits for the signal. */
+    /** Like {@link #observeLocal}, but each further call waits for the callback's signal. */
     public DittoLiveQuery observeLocalWithNextSignal(DittoCollectionsWithNextSignalCallback callback) {
         Objects.requireNonNull(callback, "callback");
         return DittoLiveQuery.start(
@@ -76,7 +79,7 @@ public final class DittoPendingCollectionsOperation {
                 new Delivery(callback));
     }
 
-    /** Remembers the collections of the last call. Its calls come one at a time. */
+    /** Remembers the collections of the previous callback. It is called by one thread at a time. */
     private final class Delivery implements DittoLiveQuery.Receiver {
         private final DittoCollectionsWithNextSignalCallback callback;
         private List<DittoCollection> previous = List.of();

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What a collection's {@code find} selects. {@link #sort}, {@link #limit} and {@link #offset} narrow this same
- * operation and return it; everything else runs it. Without a sort documents come in the order of their ids. Confined
- * to one thread until it runs.
+ * A query that a collection's {@code find} returns. {@link #sort}, {@link #limit} and {@link #offset} modify this
+ * operation and return it, and all other methods run it. Without a sort, documents are ordered by id. Use it on one
+ * thread until it runs.
  */
 public final class DittoPendingCursorOperation {
     private static final Logger LOG = Logs.of("io.ibid.legacy");
@@ -30,50 +30,56 @@ public final class DittoPendingCursorOperation {
         return selection;
     }
 
-    /** Sorts by a path like {@code owner.name}; the next sort decides where this one leaves documents equal. */
+    /** Sorts by a path, such as {@code owner.name}. A later sort breaks the ties of this one. */
     public DittoPendingCursorOperation sort(String path, DittoSortDirection direction) {
         Objects.requireNonNull(direction, "direction");
         selection = engine.translated(() -> selection.sorted(path, direction == DittoSortDirection.Descending));
         return this;
     }
 
-    /** At most so many; a negative number means all. */
+    /** Limits the number of documents. A negative limit means all. */
     public DittoPendingCursorOperation limit(int limit) {
         selection = selection.limited(limit);
         return this;
     }
 
-    /** Leaves out so many before the first one. */
+    /** Skips this many documents. */
     public DittoPendingCursorOperation offset(int offset) {
         selection = selection.offset(offset);
         return this;
     }
 
-    /** The documents as they are now. */
+    /** Returns the documents that currently match. */
     public List<DittoDocument> exec() {
         return DittoDocument.listOf(
                 engine.run(selection.select(), selection.arguments()).rows());
     }
 
     /**
-     * Changes the documents in one transaction; gives what was done to each, also to those that stayed as they were
-     * (nothing).
+     * Updates the matching documents in one transaction. Returns the changes of each document, which are empty for an
+     * unchanged one.
      */
     public Map<DittoDocumentId, List<DittoUpdateResult>> update(DittoMutableDocumentsUpdater changes) {
         return Writes.update(engine, selection, documents -> Thrown.call(() -> changes.update(documents)));
     }
 
-    /** Deletes them everywhere; gives their ids. */
+    /** Deletes the matching documents on all peers, and returns their ids. */
     public List<DittoDocumentId> remove() {
         return Writes.ids(engine.run(selection.delete(), selection.arguments()));
     }
 
-    /** Evicts them here. They come back while a subscription selects them: cancel that first. Gives their ids. */
+    /**
+     * Evicts the matching documents from this device, and returns their ids. They come back while a subscription
+     * selects them, so cancel that first.
+     */
     public List<DittoDocumentId> evict() {
         return Writes.ids(engine.run(selection.evict(), selection.arguments()));
     }
 
-    /** Receives from others what matches, until it is cancelled. Sort, limit and offset play no part in it. */
+    /**
+     * Subscribes to the matching documents of other peers, until the subscription is cancelled. Sort, limit and offset
+     * are ignored.
+     */
     public DittoSubscription subscribe() {
         if (selection.isPart() || !selection.order().isEmpty()) {
             LOG.warn(
@@ -83,22 +89,25 @@ public final class DittoPendingCursorOperation {
         return DittoSubscription.open(engine, selection);
     }
 
-    /** Calls back soon with what matches, and again whenever that has changed, by this peer or by others. */
+    /**
+     * Calls the callback with the matching documents soon after registration, and again after each local or remote
+     * change of them.
+     */
     public DittoLiveQuery observeLocal(DittoLiveQueryCallback callback) {
         return live(null, returning(callback));
     }
 
-    /** Likewise, but after a call the next one waits for the signal. */
+    /** Like {@link #observeLocal}, but each further call waits for the callback's signal. */
     public DittoLiveQuery observeLocalWithNextSignal(DittoLiveQueryWithNextSignalCallback callback) {
         return live(null, callback);
     }
 
-    /** {@link #subscribe} and {@link #observeLocal} in one; stopping it ends both. */
+    /** Combines {@link #subscribe} and {@link #observeLocal}. Stopping the live query ends both. */
     public DittoLiveQuery observe(DittoLiveQueryCallback callback) {
         return subscribedAndLive(returning(callback));
     }
 
-    /** {@link #subscribe} and {@link #observeLocalWithNextSignal} in one; stopping it ends both. */
+    /** Combines {@link #subscribe} and {@link #observeLocalWithNextSignal}. Stopping the live query ends both. */
     public DittoLiveQuery observeWithNextSignal(DittoLiveQueryWithNextSignalCallback callback) {
         return subscribedAndLive(Objects.requireNonNull(callback, "callback"));
     }
@@ -127,7 +136,7 @@ public final class DittoPendingCursorOperation {
                 new Delivery(callback));
     }
 
-    /** Remembers the documents of the last call. Its calls come one at a time. */
+    /** Remembers the documents of the previous callback. It is called by one thread at a time. */
     private static final class Delivery implements DittoLiveQuery.Receiver {
         private final DittoLiveQueryWithNextSignalCallback callback;
         private List<DittoDocument> previous = List.of();

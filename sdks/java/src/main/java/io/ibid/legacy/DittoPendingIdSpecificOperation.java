@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a collection's {@code findById} selects: one document, or none. */
+/** A query that a collection's {@code findById} returns. It selects one document, or none. */
 public final class DittoPendingIdSpecificOperation {
     private final Engine engine;
     private final LegacySelection selection;
@@ -17,42 +17,44 @@ public final class DittoPendingIdSpecificOperation {
         this.selection = selection;
     }
 
-    /** The document as it is now; null when there is none. */
+    /** Returns the current document, or null if it does not exist. */
     public @Nullable DittoDocument exec() {
         return Writes.single(engine, selection);
     }
 
-    /** Changes the document in a transaction; gives what was done, nothing when there is none. */
+    /** Updates the document in a transaction. Returns the changes, which are empty if the document does not exist. */
     public List<DittoUpdateResult> update(DittoSingleMutableDocumentUpdater changes) {
         return Writes.updateSingle(engine, selection, changes);
     }
 
-    /** Deletes it everywhere; false when there is none. */
+    /** Deletes the document on all peers. Returns false if it does not exist. */
     public boolean remove() {
         return !engine.run(selection.delete(), selection.arguments()).ids().isEmpty();
     }
 
-    /** Evicts it here; false when there is none. */
+    /** Evicts the document from this device. Returns false if it does not exist. */
     public boolean evict() {
         return !engine.run(selection.evict(), selection.arguments()).ids().isEmpty();
     }
 
-    /** Receives it from others until it is cancelled. */
+    /** Subscribes to the document, until the subscription is cancelled. */
     public DittoSubscription subscribe() {
         return DittoSubscription.open(engine, selection);
     }
 
-    /** Calls back soon with the document, and again whenever it has changed, by this peer or by others. */
+    /**
+     * Calls the callback with the document soon after registration, and again after each local or remote change of it.
+     */
     public DittoLiveQuery observeLocal(DittoSingleDocumentLiveQueryCallback callback) {
         return live(null, returning(callback));
     }
 
-    /** Likewise, but after a call the next one waits for the signal. */
+    /** Like {@link #observeLocal}, but each further call waits for the callback's signal. */
     public DittoLiveQuery observeLocalWithNextSignal(DittoSingleDocumentLiveQueryWithNextSignalCallback callback) {
         return live(null, callback);
     }
 
-    /** {@link #subscribe} and {@link #observeLocal} in one; stopping it ends both. */
+    /** Combines {@link #subscribe} and {@link #observeLocal}. Stopping the live query ends both. */
     public DittoLiveQuery observe(DittoSingleDocumentLiveQueryCallback callback) {
         return subscribedAndLive(returning(callback));
     }
@@ -82,7 +84,7 @@ public final class DittoPendingIdSpecificOperation {
                 new Delivery(callback));
     }
 
-    /** Remembers the document of the last call. Its calls come one at a time. */
+    /** Remembers the document of the previous callback. It is called by one thread at a time. */
     private static final class Delivery implements DittoLiveQuery.Receiver {
         private final DittoSingleDocumentLiveQueryWithNextSignalCallback callback;
         private @Nullable DittoDocument previous;

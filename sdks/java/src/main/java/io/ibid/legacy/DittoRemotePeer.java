@@ -1,9 +1,9 @@
 package io.ibid.legacy;
 
 /**
- * Another peer that this one is connected to.
+ * A remote peer that this peer is connected to.
  *
- * @param getPeerKey its name among peers, the same as long as it keeps its store
- * @param isServer whether it is a server
+ * @param getPeerKey the key that identifies the peer for as long as it keeps its store
+ * @param isServer whether the peer is a server
  */
 public record DittoRemotePeer(String getPeerKey, boolean isServer) {}

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A collection in a write transaction; it sees what the transaction has written. */
+/** A collection inside a write transaction. Its queries see the transaction's own writes. */
 public final class DittoScopedWriteTransaction {
     private final Engine engine;
     private final DittoWriteTransaction transaction;
@@ -17,7 +17,7 @@ public final class DittoScopedWriteTransaction {
         this.collection = collection;
     }
 
-    /** Where it writes. */
+    /** Returns the collection's name. */
     public String getCollectionName() {
         return collection;
     }
@@ -42,7 +42,7 @@ public final class DittoScopedWriteTransaction {
         return upsert(document);
     }
 
-    /** All documents. */
+    /** Selects all documents. */
     public DittoWriteTransactionPendingCursorOperation findAll() {
         return new DittoWriteTransactionPendingCursorOperation(engine, transaction, LegacySelection.all(collection));
     }
@@ -60,14 +60,14 @@ public final class DittoScopedWriteTransaction {
         return new DittoWriteTransactionPendingCursorOperation(engine, transaction, selection);
     }
 
-    /** The document with an id. */
+    /** Selects the document with this id. */
     public DittoWriteTransactionPendingIdSpecificOperation findById(DittoDocumentId id) {
         Objects.requireNonNull(id, "id");
         return new DittoWriteTransactionPendingIdSpecificOperation(
                 transaction, LegacySelection.of(collection, id.toValue()));
     }
 
-    /** The document with an id, given as a plain object. */
+    /** Selects the document with this id, given as a plain object. */
     public DittoWriteTransactionPendingIdSpecificOperation findById(Object id) {
         return findById(id instanceof DittoDocumentId known ? known : engine.translated(() -> new DittoDocumentId(id)));
     }

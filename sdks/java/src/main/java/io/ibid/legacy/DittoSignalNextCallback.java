@@ -1,9 +1,9 @@
 package io.ibid.legacy;
 
-/** Lets the next result come. */
+/** Signals that a callback is ready for the next result. */
 @FunctionalInterface
 public interface DittoSignalNextCallback {
 
-    /** From any thread, now or later; calling it again has no effect. */
+    /** Allows the next result. Call it now or later, on any thread. Calling it again has no effect. */
     void signalNext();
 }

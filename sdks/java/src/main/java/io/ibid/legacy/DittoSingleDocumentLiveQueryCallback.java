@@ -2,10 +2,10 @@ package io.ibid.legacy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears of one document. */
+/** Receives the changes of one document. */
 @FunctionalInterface
 public interface DittoSingleDocumentLiveQueryCallback {
 
-    /** The document is now so; null when there is none. */
+    /** Receives the current document, or null if it does not exist. */
     void update(@Nullable DittoDocument document, DittoSingleDocumentLiveQueryEvent event) throws Exception;
 }

@@ -3,11 +3,11 @@ package io.ibid.legacy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has changed of one document.
+ * Describes the change of one document.
  *
- * @param isInitial whether it is the first call, which has no old document
- * @param getOldDocument as it was in the last call; null when there was none
- * @param getNewDocument as it is; null when there is none, or none any more
+ * @param isInitial whether this is the first callback, which has no old document
+ * @param getOldDocument the document in the previous callback, or null if it did not exist
+ * @param getNewDocument the current document, or null if it does not exist
  */
 public record DittoSingleDocumentLiveQueryEvent(
         boolean isInitial,

@@ -2,11 +2,14 @@ package io.ibid.legacy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears of one document, and says when it can take the next state. */
+/** Receives the changes of one document, and signals when it is ready for the next one. */
 @FunctionalInterface
 public interface DittoSingleDocumentLiveQueryWithNextSignalCallback {
 
-    /** The document is now so, or null; nothing more is delivered until the signal was given. */
+    /**
+     * Receives the current document, or null if it does not exist. No further change is delivered until
+     * {@code signalNext} is called.
+     */
     void update(
             @Nullable DittoDocument document,
             DittoSingleDocumentLiveQueryEvent event,

@@ -4,8 +4,6 @@ package io.ibid.legacy;
 @FunctionalInterface
 public interface DittoSingleMutableDocumentUpdater {
 
-    /**
-     * Called once, in the transaction, and not at all when there is no such document: what it throws undoes everything.
-     */
+    /** Called once inside the transaction, unless the document does not exist. An exception rolls all changes back. */
     void update(DittoMutableDocument document) throws Exception;
 }

@@ -1,6 +1,6 @@
 package io.ibid.legacy;
 
-/** In which direction documents are sorted. */
+/** The direction in which documents are sorted. */
 public enum DittoSortDirection {
     Ascending,
     Descending

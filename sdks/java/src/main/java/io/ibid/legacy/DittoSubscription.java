@@ -4,8 +4,8 @@ import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.runtime.sync.Subscription;
 
 /**
- * What this peer wants from others; active until it is cancelled or the database is closed, whether or not anybody
- * keeps this object.
+ * A subscription to documents of other peers. It is active until it is cancelled or the database is closed, even if the
+ * application keeps no reference to it.
  */
 public final class DittoSubscription implements AutoCloseable {
     private final Engine engine;
@@ -25,22 +25,22 @@ public final class DittoSubscription implements AutoCloseable {
         return open;
     }
 
-    /** The condition as it was given; empty when there is none. */
+    /** Returns the condition as it was given; empty if there is none. */
     public String getQuery() {
         return selection.query();
     }
 
-    /** What it wants documents of. */
+    /** Returns the name of the subscribed collection. */
     public String getCollectionName() {
         return selection.collection();
     }
 
-    /** Whether it, or the instance, was closed. */
+    /** Returns whether this subscription or its database was closed. */
     public boolean isCancelled() {
         return subscription.isClosed();
     }
 
-    /** Nothing more is received for it; what has arrived stays. Idempotent. */
+    /** Cancels the subscription. Documents already received are kept. Idempotent. */
     public void cancel() {
         subscription.close();
         engine.closed(this);

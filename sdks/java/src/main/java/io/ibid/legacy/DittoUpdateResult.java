@@ -7,7 +7,7 @@ public sealed interface DittoUpdateResult {
 
     DittoDocumentId getDocId();
 
-    /** The path as a condition has it: {@code owner.name}, {@code tags[0]}. */
+    /** Returns the changed path in the syntax of a condition, such as {@code owner.name} or {@code tags[0]}. */
     String getPath();
 
     /** A value was written. */

@@ -1,12 +1,15 @@
 package io.ibid.legacy;
 
-/** What an upsert does when the document exists here. */
+/** How an upsert treats a document that already exists in the local store. */
 public enum DittoWriteStrategy {
     /** Writes every given field and keeps the others. */
     Merge("DOCUMENTS (:document) ON ID CONFLICT DO UPDATE"),
-    /** Leaves the document as it is. */
+    /** Leaves the existing document unchanged. */
     InsertIfAbsent("DOCUMENTS (:document) ON ID CONFLICT DO NOTHING"),
-    /** Leaves it as it is, and a write of any other peer wins over what is inserted. */
+    /**
+     * Leaves the existing document unchanged. A newly inserted document is a default, over which any write of another
+     * peer wins.
+     */
     InsertDefaultIfAbsent("INITIAL DOCUMENTS (:document)"),
     /** Writes the fields that differ. */
     UpdateDifferentValues("DOCUMENTS (:document) ON ID CONFLICT DO UPDATE_LOCAL_DIFF");
@@ -17,7 +20,7 @@ public enum DittoWriteStrategy {
         this.clause = clause;
     }
 
-    /** The rest of the INSERT. */
+    /** Returns the part of the INSERT that follows the collection. */
     String clause() {
         return clause;
     }

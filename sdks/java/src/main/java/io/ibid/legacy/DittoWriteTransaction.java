@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Writes that become visible and are sent together. Confined to the callback that it is given to. */
+/** A group of writes that become visible and sync atomically. Use it only inside the callback that receives it. */
 public final class DittoWriteTransaction {
     private final Engine engine;
     private final Runner transaction;
@@ -15,7 +15,7 @@ public final class DittoWriteTransaction {
         this.transaction = transaction;
     }
 
-    /** A collection in this transaction. */
+    /** Returns a collection inside this transaction. */
     public DittoScopedWriteTransaction scoped(String collection) {
         return new DittoScopedWriteTransaction(engine, this, Objects.requireNonNull(collection, "collection"));
     }

@@ -1,9 +1,9 @@
 package io.ibid.legacy;
 
-/** What a write transaction does. */
+/** The body of a write transaction. */
 @FunctionalInterface
 public interface DittoWriteTransactionCallback {
 
-    /** Called once, on the caller's thread: what it throws undoes everything. */
+    /** Called once, on the caller's thread. An exception rolls all changes back. */
     void write(DittoWriteTransaction transaction) throws Exception;
 }

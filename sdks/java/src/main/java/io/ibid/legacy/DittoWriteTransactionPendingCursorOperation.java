@@ -26,19 +26,19 @@ public final class DittoWriteTransactionPendingCursorOperation {
         return this;
     }
 
-    /** At most so many; a negative number means all. */
+    /** Limits the number of documents. A negative limit means all. */
     public DittoWriteTransactionPendingCursorOperation limit(int limit) {
         selection = selection.limited(limit);
         return this;
     }
 
-    /** Leaves out so many before the first one. */
+    /** Skips this many documents. */
     public DittoWriteTransactionPendingCursorOperation offset(int offset) {
         selection = selection.offset(offset);
         return this;
     }
 
-    /** The documents as this transaction sees them. */
+    /** Returns the matching documents as this transaction sees them. */
     public List<DittoDocument> exec() {
         return DittoDocument.listOf(transaction
                 .runner()
@@ -58,12 +58,12 @@ public final class DittoWriteTransactionPendingCursorOperation {
         return results;
     }
 
-    /** Deletes them everywhere; gives their ids. */
+    /** Deletes the matching documents on all peers, and returns their ids. */
     public List<DittoDocumentId> remove() {
         return written(selection.delete(), DittoWriteTransactionResult.Removed::new);
     }
 
-    /** Evicts them here; gives their ids. */
+    /** Evicts the matching documents from this device, and returns their ids. */
     public List<DittoDocumentId> evict() {
         return written(selection.evict(), DittoWriteTransactionResult.Evicted::new);
     }

@@ -15,12 +15,12 @@ public final class DittoWriteTransactionPendingIdSpecificOperation {
         this.selection = selection;
     }
 
-    /** The document as this transaction sees it; null when there is none. */
+    /** Returns the document as this transaction sees it, or null if it does not exist. */
     public @Nullable DittoDocument exec() {
         return Writes.single(transaction.runner(), selection);
     }
 
-    /** Changes the document; gives what was done, nothing when there is none. */
+    /** Updates the document. Returns the changes, which are empty if the document does not exist. */
     public List<DittoUpdateResult> update(DittoSingleMutableDocumentUpdater changes) {
         List<DittoUpdateResult> results = Writes.updateSingle(transaction.runner(), selection, changes);
         if (!results.isEmpty()) {
@@ -30,12 +30,12 @@ public final class DittoWriteTransactionPendingIdSpecificOperation {
         return results;
     }
 
-    /** Deletes it everywhere; false when there is none. */
+    /** Deletes the document on all peers. Returns false if it does not exist. */
     public boolean remove() {
         return written(selection.delete(), DittoWriteTransactionResult.Removed::new);
     }
 
-    /** Evicts it here; false when there is none. */
+    /** Evicts the document from this device. Returns false if it does not exist. */
     public boolean evict() {
         return written(selection.evict(), DittoWriteTransactionResult.Evicted::new);
     }

@@ -7,15 +7,15 @@ public sealed interface DittoWriteTransactionResult {
 
     String getCollectionName();
 
-    /** An upsert wrote it. */
+    /** The document was upserted. */
     record Inserted(DittoDocumentId getDocId, String getCollectionName) implements DittoWriteTransactionResult {}
 
-    /** An update changed it. */
+    /** The document was updated. */
     record Updated(DittoDocumentId getDocId, String getCollectionName) implements DittoWriteTransactionResult {}
 
-    /** It was removed everywhere. */
+    /** The document was deleted on all peers. */
     record Removed(DittoDocumentId getDocId, String getCollectionName) implements DittoWriteTransactionResult {}
 
-    /** It was evicted here. */
+    /** The document was evicted from this device. */
     record Evicted(DittoDocumentId getDocId, String getCollectionName) implements DittoWriteTransactionResult {}
 }

@@ -9,9 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an update does to one document: the content as it becomes, and the changes in their order. A path is a list of
- * field names and of places in lists; DQL cannot name an element of a list, so a change behind a place writes the whole
- * list.
+ * The update of one document: its resulting content, and the changes in their order. A path is a list of field names
+ * and list indices. DQL cannot address a list element, so a change inside a list writes the whole list.
  */
 final class DocumentEdit {
     private final DittoDocumentId id;
@@ -24,7 +23,7 @@ final class DocumentEdit {
         this.content = PlainContent.changeableMap(document.getValue());
     }
 
-    /** One change of a field, by the names of its path. */
+    /** One change of a field, whose path has only field names. */
     sealed interface Change {
         List<String> path();
 
@@ -39,7 +38,7 @@ final class DocumentEdit {
         return id;
     }
 
-    /** The content so far; changes with this. */
+    /** Returns the current content, which later changes of this edit modify. */
     Map<String, @Nullable Object> content() {
         return content;
     }
@@ -63,7 +62,7 @@ final class DocumentEdit {
         return value;
     }
 
-    /** Replaces what stands there; a map does not keep fields that it had before. */
+    /** Replaces the value at the path. A new map does not keep the fields of an old one. */
     void set(List<Object> path, @Nullable Object given) {
         if (given instanceof DittoCounter) {
             begin(path);
@@ -103,7 +102,7 @@ final class DocumentEdit {
         }
     }
 
-    /** Makes it a counter that has counted nothing. */
+    /** Replaces the value at the path by a counter with the value 0. */
     private void begin(List<Object> path) {
         if (value(path) != null) {
             changes.add(new Change.Removal(counterPath(path)));
@@ -131,7 +130,7 @@ final class DocumentEdit {
         changes.add(new Change.Assignment(names, PlainContent.value(value(List.copyOf(names)))));
     }
 
-    /** The field names before the first place in a list. */
+    /** Returns the field names before the path's first list index. */
     private static List<String> names(List<Object> path) {
         List<String> names = new ArrayList<>(path.size());
         for (Object step : path) {
@@ -164,7 +163,10 @@ final class DocumentEdit {
         }
     }
 
-    /** What stands at the field; a map where something else stood, if a field of it comes next. */
+    /**
+     * Returns the container in a field. If the next step is a field name and the value is not a map, it is replaced by
+     * one.
+     */
     private static Object inner(Map<String, @Nullable Object> map, String key, Object next) {
         Object inner = map.get(key);
         if (next instanceof Integer) {

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The way from this API to the database. Any thread. */
+/** Connects the legacy API to the database. Thread-safe. */
 final class Engine implements Runner {
     private final OpenDatabase database;
     private final Function<RuntimeException, RuntimeException> failures;
@@ -26,8 +26,8 @@ final class Engine implements Runner {
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param failures makes the API's exception of one of the engine's, or throws it
-     * @param store keeps the attachments
+     * @param failures converts an exception of the engine to the API's, or rethrows it
+     * @param store supplies the store that handles attachments
      */
     Engine(
             OpenDatabase database,
@@ -38,7 +38,7 @@ final class Engine implements Runner {
         this.store = store;
     }
 
-    /** What keeps the attachments. */
+    /** Returns the store that handles attachments. */
     DittoBlockingStore store() {
         return store.get();
     }
@@ -82,7 +82,7 @@ final class Engine implements Runner {
         return translated(() -> database.subscribe(statement, arguments, StatementOptions.FLEXIBLE));
     }
 
-    /** Does something whose failure the application sees. */
+    /** Runs the action, and converts its failure to the exception that the application should see. */
     <T> T translated(Supplier<T> action) {
         try {
             return MainThread.callOff(action);
@@ -93,7 +93,7 @@ final class Engine implements Runner {
         }
     }
 
-    /** To be closed with the database. */
+    /** Registers a handle that is closed together with the database. */
     void opened(AutoCloseable handle) {
         open.add(handle);
     }
@@ -135,7 +135,7 @@ final class Engine implements Runner {
         }
     }
 
-    /** Takes an exception of the application, or one that was translated, through the engine. */
+    /** Carries a checked exception of the application through the engine. */
     private static final class Carried extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -3,13 +3,14 @@ package io.ibid.legacy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lambda that was written for a Kotlin function type: it has to return something, by custom {@code Unit.INSTANCE},
- * which nobody looks at. Listeners of this library extend it, so that a lambda which fits both is one of them.
+ * A lambda that was written for a Kotlin function type, and so returns a value, by convention {@code Unit.INSTANCE}.
+ * The value is ignored. This library's listeners extend this interface, so that overload resolution picks the listener
+ * for a lambda that fits both.
  */
 @FunctionalInterface
 public interface KotlinCallback<T> {
 
-    /** Hears of something. */
+    /** Receives a value. */
     @Nullable
     Object invoke(T value) throws Exception;
 }

@@ -11,15 +11,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What an open database offers of this API. Applications call the same methods on {@code ditto.store}. Thread-safe. */
+/**
+ * The entry point of the legacy API for an open database. Applications call the same methods on {@code ditto.store}.
+ * Thread-safe.
+ */
 public final class LegacyStore {
     private final Engine engine;
 
     /**
-     * For {@link io.ibid.Ditto}, which makes the only one of a database.
+     * For use by {@link io.ibid.Ditto}, which creates one for each database.
      *
-     * @param failures makes the API's exception of one of the engine's, or throws it
-     * @param store keeps the attachments; asked for when there is one
+     * @param failures converts an exception of the engine to the API's, or rethrows it
+     * @param store supplies the store that handles attachments, when one is first needed
      */
     public LegacyStore(
             OpenDatabase database,
@@ -28,31 +31,31 @@ public final class LegacyStore {
         this.engine = new Engine(database, failures, store);
     }
 
-    /** A collection, which need not exist yet. */
+    /** Returns a collection, which need not exist yet. */
     public DittoCollection collection(String name) {
         return new DittoCollection(engine, Objects.requireNonNull(name, "name"));
     }
 
-    /** The collections that have documents here. */
+    /** Returns a query for the collections that have documents in the local store. */
     public DittoPendingCollectionsOperation collections() {
         return new DittoPendingCollectionsOperation(engine);
     }
 
-    /** The names of the collections that have documents here, sorted. */
+    /** Returns the sorted names of the collections that have documents in the local store. */
     public List<String> collectionNames() {
         return collections().exec().stream().map(DittoCollection::getName).toList();
     }
 
-    /** {@link #write(String, DittoWriteTransactionCallback)} without a name. */
+    /** {@link #write(String, DittoWriteTransactionCallback)} without a hint. */
     public List<DittoWriteTransactionResult> write(DittoWriteTransactionCallback work) {
         return write(null, work);
     }
 
     /**
-     * Writes several documents as one: other peers, observers and a crash see all of it or nothing.
+     * Writes several documents atomically: other peers, observers and crash recovery see all of the writes or none.
      *
-     * @param hint how the log calls it when it takes long
-     * @return what was written, in order
+     * @param hint identifies the transaction in the log if it is slow
+     * @return the writes that were made, in order
      */
     public List<DittoWriteTransactionResult> write(@Nullable String hint, DittoWriteTransactionCallback work) {
         Objects.requireNonNull(work, "work");
@@ -64,8 +67,8 @@ public final class LegacyStore {
     }
 
     /**
-     * A number that is the same on all peers for which these queries select the same documents now: 64 bits, not
-     * negative.
+     * Returns a non-negative 64-bit hash. It is the same on all peers on which these queries currently select the same
+     * documents.
      */
     public BigInteger queriesHash(List<DittoPendingCursorOperation> queries) {
         List<DittoDocument> documents = new ArrayList<>();
@@ -73,12 +76,12 @@ public final class LegacyStore {
         return ContentHash.of(documents);
     }
 
-    /** The {@link #queriesHash} as four words that people can read to each other. */
+    /** Returns the {@link #queriesHash} as four words that people can read to each other. */
     public String queriesHashMnemonic(List<DittoPendingCursorOperation> queries) {
         return ContentHash.mnemonic(queriesHash(queries));
     }
 
-    /** Calls back soon with the peers that this one is connected to, and again when there are others. */
+    /** Calls the callback with the connected peers soon after registration, and again whenever they change. */
     public DittoPeersObserver observePeers(DittoPeersCallback callback) {
         return DittoPeersObserver.start(engine, Objects.requireNonNull(callback, "callback"));
     }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Plain objects of an application as values, with ids of this API among them. */
+/** Converts an application's plain objects, which may contain {@link DittoDocumentId}s, to values. */
 final class PlainContent {
 
     private PlainContent() {}
 
-    /** The value; throws {@code query/arguments-invalid} for what is none. */
+    /** Converts an object to a value, or throws {@code query/arguments-invalid}. */
     static Value value(@Nullable Object object) {
         return PlainValues.valueOf(unwrapped(object));
     }
@@ -39,7 +39,7 @@ final class PlainContent {
         };
     }
 
-    /** A copy that can be changed, down to the leaves. */
+    /** Returns a deep, mutable copy. */
     static @Nullable Object changeable(@Nullable Object plain) {
         return switch (plain) {
             case Map<?, ?> map -> changeableMap(map);

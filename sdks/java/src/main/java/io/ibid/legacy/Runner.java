@@ -5,14 +5,14 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.function.Function;
 
-/** Runs DQL: each statement for itself, or all of them in one transaction. */
+/** Runs DQL statements, either separately or together in one transaction. */
 interface Runner {
 
     Answer run(String statement, Value.Struct arguments);
 
-    /** Does the work in one transaction: a new one, or that of this runner. */
+    /** Runs the work in one transaction: this runner's, or otherwise a new one. */
     <T> T together(Function<Runner, T> work);
 
-    /** What a statement read, and the ids that it wrote. */
+    /** The rows that a statement returned, and the ids of the documents that it wrote. */
     record Answer(List<ResultRow> rows, List<Value> ids) {}
 }

@@ -1,16 +1,19 @@
 package io.ibid.legacy;
 
-/** Throws what nothing declares: this API has no checked exceptions, and applications' callbacks may have some. */
+/**
+ * Rethrows checked exceptions without declaring them. This API declares none, but applications' callbacks may throw
+ * them.
+ */
 final class Thrown {
 
     private Thrown() {}
 
-    /** Something of the application that may fail. */
+    /** Code of the application, which may throw any exception. */
     interface Callback {
         void run() throws Exception;
     }
 
-    /** Calls the application; what it throws comes out as it is. */
+    /** Calls the application, and rethrows its exception unchanged. */
     static void call(Callback callback) {
         try {
             callback.run();

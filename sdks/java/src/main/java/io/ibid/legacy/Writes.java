@@ -15,12 +15,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The statements that write. */
+/** Translates the writes of the legacy API to DQL statements. */
 final class Writes {
 
     private Writes() {}
 
-    /** Upserts a document; counters in it begin to count. */
+    /** Upserts a document, and creates a counter for each {@link DittoCounter} in it. */
     static DittoDocumentId upsert(
             Runner runner, String collection, Map<String, ?> document, DittoWriteStrategy strategy) {
         List<List<String>> counters = new ArrayList<>();
@@ -40,7 +40,7 @@ final class Writes {
 
     private static DittoDocumentId inserted(Runner runner, String insert, Value.Struct arguments) {
         List<Value> ids = runner.run(insert, arguments).ids();
-        // One that was there and stays as it is has been named by its author.
+        // No id is returned for an existing document that stays unchanged, but then the given document has one.
         return ids.isEmpty()
                 ? DittoDocumentId.of((Value.Struct) arguments.get("document"))
                 : new DittoDocumentId(ids.getFirst());
@@ -65,7 +65,7 @@ final class Writes {
         return content;
     }
 
-    /** Lets the application change the selected documents, and writes what it did. */
+    /** Lets the application change the selected documents, and writes the changes. */
     static Map<DittoDocumentId, List<DittoUpdateResult>> update(
             Runner runner, LegacySelection selection, Consumer<List<DittoMutableDocument>> changes) {
         return runner.together(transaction -> {
@@ -82,7 +82,7 @@ final class Writes {
         });
     }
 
-    /** Writes the changes in their order, as many in one statement as do not touch each other. */
+    /** Writes the changes in their order. Consecutive changes share a statement unless their paths overlap. */
     private static void write(Runner runner, String collection, DocumentEdit edit) {
         List<Change> together = new ArrayList<>();
         for (Change change : edit.changes()) {
@@ -137,14 +137,14 @@ final class Writes {
         runner.run(LegacyWrites.increment(collection, new Path(addition.path()), FieldType.PN_COUNTER), arguments);
     }
 
-    /** The only document; null when there is none. */
+    /** Returns the selected document, or null if there is none. */
     static @Nullable DittoDocument single(Runner runner, LegacySelection selection) {
         List<ResultRow> rows =
                 runner.run(selection.select(), selection.arguments()).rows();
         return rows.isEmpty() ? null : new DittoDocument(rows.getFirst());
     }
 
-    /** {@link #update} for the only document, if there is one. */
+    /** Like {@link #update}, for a selection of at most one document. */
     static List<DittoUpdateResult> updateSingle(
             Runner runner, LegacySelection selection, DittoSingleMutableDocumentUpdater changes) {
         Objects.requireNonNull(changes, "changes");

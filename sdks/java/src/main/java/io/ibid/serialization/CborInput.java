@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Reads CBOR with what the engine's reader does not know: tags, and integers beyond 64 bits without loss. Texts, bytes
- * and simple values are cut out and left to that reader.
+ * Reads CBOR, including the parts that the engine's reader does not support: tags, and exact integers beyond 64 bits.
+ * Strings, bytes and simple values are delegated to that reader.
  */
 final class CborInput {
     private static final int INDEFINITE = 31;

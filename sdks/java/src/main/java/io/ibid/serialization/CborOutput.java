@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Writes values as CBOR and as JSON; what the engine can hold, it writes itself. */
+/** Writes values as CBOR and as JSON. Values that the engine can represent are delegated to its writers. */
 final class CborOutput {
     private static final int UNSIGNED = 0;
     private static final int NEGATIVE = 1;
@@ -51,7 +51,7 @@ final class CborOutput {
         }
     }
 
-    /** The fields in the order of their encoded keys. */
+    /** Writes the fields in the order of their encoded keys. */
     private static void map(ByteArrayOutputStream out, DittoCborSerializable.Dictionary dictionary) {
         record Field(byte[] key, DittoCborSerializable value) {}
         List<Field> fields = new ArrayList<>();

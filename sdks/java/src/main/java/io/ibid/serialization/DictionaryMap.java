@@ -11,12 +11,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The side of a dictionary that is an unmodifiable {@link Map} of plain objects, made when it is first looked at. */
+/** Implements a dictionary's view as an unmodifiable {@link Map} of plain objects, which is created on first use. */
 abstract sealed class DictionaryMap extends DittoCborSerializable implements Map<String, @Nullable Object>
         permits DittoCborSerializable.Dictionary {
     private @Nullable Map<String, @Nullable Object> plain;
 
-    /** The engine's value; null when it has none for this, and then {@link #fields} has everything. */
+    /**
+     * Returns the engine's value, or null if the engine cannot represent this dictionary. Then {@link #fields} has the
+     * content.
+     */
     abstract Value.@Nullable Struct struct();
 
     abstract SortedMap<String, DittoCborSerializable> fields();
@@ -115,7 +118,7 @@ abstract sealed class DictionaryMap extends DittoCborSerializable implements Map
         return other instanceof DictionaryMap ? super.equals(other) : plain().equals(other);
     }
 
-    /** That of {@link java.util.AbstractMap}, except that byte strings count by their content. */
+    /** Returns the hash code of {@link java.util.AbstractMap}, except that byte strings are hashed by their content. */
     @Override
     public int hashCode() {
         int hash = 0;

@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One immutable value of the data model: an argument of a statement, or what a document holds. Equal when the canonical
- * CBOR is equal.
+ * One immutable value of the data model: an argument of a statement, or a value in a document. Two values are equal if
+ * their canonical CBOR is.
  *
- * <p>{@link #asString} and its like read it, {@link #of(String)} and its like make one, {@link Dictionary} and
- * {@link Array} hold several. Tags and integers beyond 64 bits can be read, written and converted; statements do not
- * take them as arguments.
+ * <p>Read a value with accessors such as {@link #asString}, and create one with factories such as {@link #of(String)}.
+ * {@link Dictionary} and {@link Array} hold several values. Tags and integers beyond 64 bits can be read, written and
+ * converted, but statements do not accept them as arguments.
  */
 public abstract sealed class DittoCborSerializable extends ValueFactories
         permits DittoCborSerializable.Array,
@@ -65,7 +65,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         };
     }
 
-    /** The engine's value, or the reason why a statement cannot take this. */
+    /** Returns the engine's value, or throws if a statement cannot accept this value. */
     final Value content() {
         Value value = valueOrNull();
         if (value == null) {
@@ -76,17 +76,20 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         return value;
     }
 
-    /** As {@link PlainValues#of}, integers beyond 64 bits as {@link BigInteger}, of a tag its content. */
+    /**
+     * Like {@link PlainValues#of}. An integer beyond 64 bits becomes a {@link BigInteger}, and a tagged value becomes
+     * its content.
+     */
     @Nullable
     Object plain() {
         return PlainValues.of(content());
     }
 
     /**
-     * This value as an object of a class: a record, a bean, a {@link Map}, a boxed primitive; Jackson sets its
-     * properties, and what the class does not know is left out.
+     * Converts this value to a record, a bean, a {@link Map} or a boxed primitive. Jackson sets the properties, and
+     * fields that the class does not declare are ignored.
      *
-     * @throws DittoException.ValidationException {@code validation/type-mismatch} when the class cannot hold it
+     * @throws DittoException.ValidationException {@code validation/type-mismatch} if the class cannot hold the value
      */
     public <T> T as(Class<T> type) throws DittoException {
         try {
@@ -96,14 +99,14 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         }
     }
 
-    /** Byte strings become base64 text, a tag its content. */
+    /** Returns the value as JSON. A byte string becomes a base64 string, and a tagged value becomes its content. */
     public String toJsonString() {
         StringBuilder json = new StringBuilder();
         CborOutput.appendJson(json, this);
         return json.toString();
     }
 
-    /** The canonical encoding (RFC 8949, section 4.2). */
+    /** Returns the canonical CBOR encoding (RFC 8949, section 4.2). */
     public byte[] toCbor() {
         return CborOutput.encode(this);
     }
@@ -125,7 +128,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         return value == null ? Arrays.hashCode(toCbor()) : value.hashCode();
     }
 
-    /** As JSON. */
+    /** Returns the value as JSON. */
     @Override
     public String toString() {
         return toJsonString();
@@ -152,21 +155,21 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         }
     }
 
-    /** A number that is no integer, or was given as a double. */
+    /** A number that is not an integer, or that was given as a double. */
     public static final class DoubleValue extends Scalar {
         DoubleValue(Value.Float content) {
             super(content);
         }
     }
 
-    /** Text. */
+    /** A string. */
     public static final class Utf8String extends Scalar {
         Utf8String(Value.Text content) {
             super(content);
         }
     }
 
-    /** Bytes. */
+    /** A sequence of bytes. */
     public static final class ByteString extends Scalar {
         ByteString(Value.Binary content) {
             super(content);
@@ -180,7 +183,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         }
     }
 
-    /** Null, and what a dictionary gives for a key that it does not have. */
+    /** Null. A dictionary also returns it for a missing key. */
     public static final class NullValue extends DittoCborSerializable {
         static final NullValue INSTANCE = new NullValue();
 
@@ -192,10 +195,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         }
     }
 
-    /**
-     * A value with a tag that says what it means, such as 0 for a date and time as text or 2 for a big integer as
-     * bytes.
-     */
+    /** A value with a semantic tag, such as 0 for a date and time as a string, or 2 for a big integer as bytes. */
     public static final class Tagged extends DittoCborSerializable {
         private final DittoULong tag;
         private final DittoCborSerializable value;
@@ -205,12 +205,12 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
             this.value = value;
         }
 
-        /** Its number. */
+        /** Returns the tag's number. */
         public DittoULong getTag() {
             return tag;
         }
 
-        /** What is tagged. */
+        /** Returns the tagged value. */
         public DittoCborSerializable getValue() {
             return value;
         }
@@ -240,7 +240,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         private final Value.@Nullable Array content;
         private final List<DittoCborSerializable> elements;
 
-        /** One of them: the engine's value, or the elements of an array that the engine cannot hold. */
+        /** Takes either the engine's value, or the elements of an array that the engine cannot represent. */
         private Array(Value.@Nullable Array content, @Nullable List<DittoCborSerializable> elements) {
             this.content = content;
             this.elements = elements == null ? List.of() : elements;
@@ -273,12 +273,12 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
                     : PlainValues.of(content);
         }
 
-        /** How many values there are. */
+        /** Returns the number of elements. */
         public int size() {
             return content == null ? elements.size() : content.elements().size();
         }
 
-        /** The value at a place, counted from 0. */
+        /** Returns the element at this index, counted from 0. */
         public DittoCborSerializable get(int index) {
             return content == null
                     ? elements.get(index)
@@ -294,7 +294,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
                             .iterator();
         }
 
-        /** Collects elements; not thread-safe. */
+        /** Builds an array. Not thread-safe. */
         public static final class Builder extends ElementsBuilder {
             Builder() {}
 
@@ -303,7 +303,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
                 return this;
             }
 
-            /** What was added so far. */
+            /** Returns an array of the elements that were added so far. */
             public Array build() {
                 return Array.holding(elements);
             }
@@ -311,14 +311,14 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
     }
 
     /**
-     * Values by name: a document, a nested object or the arguments of a statement. {@link #get(String)} gives values of
-     * this class; as a {@link Map} it is unmodifiable and gives plain objects.
+     * Values by name: a document, a nested object or the arguments of a statement. {@link #get(String)} returns a
+     * {@code DittoCborSerializable}. Used as a {@link Map}, a dictionary is unmodifiable and returns plain objects.
      */
     public static final class Dictionary extends DictionaryMap {
         private final Value.@Nullable Struct content;
         private final SortedMap<String, DittoCborSerializable> fields;
 
-        /** One of them: the engine's value, or the fields of a dictionary that the engine cannot hold. */
+        /** Takes either the engine's value, or the fields of a dictionary that the engine cannot represent. */
         private Dictionary(Value.@Nullable Struct content, @Nullable SortedMap<String, DittoCborSerializable> fields) {
             this.content = content;
             this.fields = fields == null ? Collections.emptySortedMap() : fields;
@@ -346,12 +346,15 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
             return fields;
         }
 
-        /** The value, or a {@link NullValue} when there is none; {@link #containsKey} tells the difference. */
+        /**
+         * Returns the field's value, or a {@link NullValue} if the key is missing. {@link #containsKey} distinguishes
+         * that from a stored null.
+         */
         public DittoCborSerializable get(String key) {
             return content == null ? fields.getOrDefault(key, NullValue.INSTANCE) : wrap(content.get(key));
         }
 
-        /** Collects fields, of one name the last; not thread-safe. */
+        /** Builds a dictionary. The last value for a key wins. Not thread-safe. */
         public static final class Builder extends FieldsBuilder {
             Builder() {}
 
@@ -360,7 +363,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
                 return this;
             }
 
-            /** What was added so far. */
+            /** Returns a dictionary of the fields that were added so far. */
             public Dictionary build() {
                 return Dictionary.holding(new TreeMap<>(fields));
             }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One immutable value of JSON, which has no bytes and no tags. Equal when the JSON is. */
+/** One immutable JSON value. Unlike CBOR, JSON has no bytes and no tags. Two values are equal if their JSON is. */
 public abstract sealed class DittoJsonSerializable
         permits DittoJsonSerializable.ArrayValue,
                 DittoJsonSerializable.NullValue,
@@ -24,22 +24,22 @@ public abstract sealed class DittoJsonSerializable
         this.value = value;
     }
 
-    /** The value. */
+    /** Returns a JSON string. */
     public static StringValue of(String text) {
         return new StringValue(Value.of(Objects.requireNonNull(text, "text")));
     }
 
-    /** The value. */
+    /** Returns a JSON boolean. */
     public static PrimitiveValue of(boolean flag) {
         return new PrimitiveValue(Value.of(flag));
     }
 
-    /** The value. */
+    /** Returns a JSON number. */
     public static PrimitiveValue of(int number) {
         return of((long) number);
     }
 
-    /** The value. */
+    /** Returns a JSON number. */
     public static PrimitiveValue of(long number) {
         return new PrimitiveValue(Value.of(number));
     }
@@ -57,17 +57,17 @@ public abstract sealed class DittoJsonSerializable
         return new PrimitiveValue(Value.of(number));
     }
 
-    /** @throws IllegalArgumentException when an element is nothing that JSON has */
+    /** @throws IllegalArgumentException if JSON cannot represent an element */
     public static ArrayValue of(List<?> elements) {
         return new ArrayValue((Value.Array) valueOf(Objects.requireNonNull(elements, "elements")));
     }
 
-    /** @throws IllegalArgumentException when a value is nothing that JSON has */
+    /** @throws IllegalArgumentException if JSON cannot represent a value */
     public static ObjectValue of(Map<String, ?> fields) {
         return new ObjectValue((Value.Struct) valueOf(Objects.requireNonNull(fields, "fields")));
     }
 
-    /** JSON's null. */
+    /** Returns JSON's null. */
     public static NullValue nullValue() {
         return NullValue.INSTANCE;
     }
@@ -125,14 +125,14 @@ public abstract sealed class DittoJsonSerializable
         }
     }
 
-    /** Without blanks, keys by code point. */
+    /** Returns compact JSON, with the keys sorted by code point. */
     public String toJsonString() {
         return Json.write(value);
     }
 
     /**
-     * As null, {@link Boolean}, {@link Long}, {@link Double}, {@link String}, {@link List} or {@link Map},
-     * unmodifiable.
+     * Returns the value as null, a {@link Boolean}, a {@link Long}, a {@link Double}, a {@link String}, or an
+     * unmodifiable {@link List} or {@link Map}.
      */
     public @Nullable Object toPlain() {
         return PlainValues.of(value);
@@ -148,7 +148,7 @@ public abstract sealed class DittoJsonSerializable
         return value.hashCode();
     }
 
-    /** As JSON. */
+    /** Returns the value as JSON. */
     @Override
     public String toString() {
         return toJsonString();
@@ -163,7 +163,7 @@ public abstract sealed class DittoJsonSerializable
             this.fields = fields;
         }
 
-        /** Unmodifiable, of plain objects. */
+        /** Returns the fields as an unmodifiable map of plain objects. */
         public Map<String, @Nullable Object> toMap() {
             return PlainValues.map(fields);
         }
@@ -176,7 +176,7 @@ public abstract sealed class DittoJsonSerializable
         }
     }
 
-    /** Text. */
+    /** A string. */
     public static final class StringValue extends DittoJsonSerializable {
         private StringValue(Value.Text text) {
             super(text);

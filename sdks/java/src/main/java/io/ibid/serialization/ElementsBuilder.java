@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The ways to add an element to an array that is being built. */
+/** The methods that add elements to an array builder. */
 abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builder {
     final List<DittoCborSerializable> elements = new ArrayList<>();
 
@@ -40,7 +40,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return adding(DittoCborSerializable.of(number));
     }
 
-    /** Each of them, one after the other. */
+    /** Adds each number as an element. */
     public DittoCborSerializable.Array.Builder add(int... numbers) {
         for (int number : numbers) {
             add(number);
@@ -48,7 +48,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return self();
     }
 
-    /** Each of them, one after the other. */
+    /** Adds each number as an element. */
     public DittoCborSerializable.Array.Builder add(long... numbers) {
         for (long number : numbers) {
             add(number);
@@ -56,7 +56,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return self();
     }
 
-    /** Each of them, one after the other. */
+    /** Adds each number as an element. */
     public DittoCborSerializable.Array.Builder add(float... numbers) {
         for (float number : numbers) {
             add(number);
@@ -64,7 +64,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return self();
     }
 
-    /** Each of them, one after the other. */
+    /** Adds each number as an element. */
     public DittoCborSerializable.Array.Builder add(double... numbers) {
         for (double number : numbers) {
             add(number);
@@ -72,7 +72,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return self();
     }
 
-    /** A copy of the bytes, as one element. */
+    /** Adds a copy of the bytes as one element. */
     public DittoCborSerializable.Array.Builder add(byte[] bytes) {
         return adding(DittoCborSerializable.of(bytes));
     }
@@ -81,7 +81,7 @@ abstract sealed class ElementsBuilder permits DittoCborSerializable.Array.Builde
         return adding(element);
     }
 
-    /** Anything that {@link DittoCborSerializable#from} takes. */
+    /** Adds any object that {@link DittoCborSerializable#from} accepts. */
     public DittoCborSerializable.Array.Builder add(@Nullable Object element) {
         return adding(DittoCborSerializable.from(element));
     }

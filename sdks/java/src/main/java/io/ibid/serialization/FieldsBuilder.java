@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The ways to put a field into a dictionary that is being built; of one name the last counts. */
+/** The methods that put fields into a dictionary builder. The last value for a key wins. */
 abstract sealed class FieldsBuilder permits DittoCborSerializable.Dictionary.Builder {
     final SortedMap<String, DittoCborSerializable> fields = new TreeMap<>(ValueOrder.KEYS);
 
@@ -39,12 +39,12 @@ abstract sealed class FieldsBuilder permits DittoCborSerializable.Dictionary.Bui
         return putting(key, DittoCborSerializable.of(number));
     }
 
-    /** NaN and the infinities become null. */
+    /** Puts a number. NaN and the infinities become null. */
     public DittoCborSerializable.Dictionary.Builder put(String key, double number) {
         return putting(key, DittoCborSerializable.of(number));
     }
 
-    /** A copy of the bytes. */
+    /** Puts a copy of the bytes. */
     public DittoCborSerializable.Dictionary.Builder put(String key, byte[] bytes) {
         return putting(key, DittoCborSerializable.of(bytes));
     }
@@ -65,7 +65,7 @@ abstract sealed class FieldsBuilder permits DittoCborSerializable.Dictionary.Bui
         return putting(key, value);
     }
 
-    /** Anything that {@link DittoCborSerializable#from} takes. */
+    /** Puts any object that {@link DittoCborSerializable#from} accepts. */
     public DittoCborSerializable.Dictionary.Builder put(String key, @Nullable Object value) {
         return putting(key, DittoCborSerializable.from(value));
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a value that may be null. Each {@code asNullableX} gives null for CBOR's null, which is also what a dictionary
- * gives for a key that it does not have, and throws as {@code asX} does for anything else that is no X.
+ * The accessors for a value that may be null. Each {@code asNullableX} returns null for CBOR's null, which a dictionary
+ * also returns for a missing key. For any other value, it acts like {@code asX}.
  */
 abstract class NullableAccessors extends StrictAccessors {
 

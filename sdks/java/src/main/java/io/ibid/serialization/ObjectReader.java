@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes values of the objects that an application has. */
+/** Converts an application's objects to {@link DittoCborSerializable} values. */
 final class ObjectReader {
 
     private ObjectReader() {}

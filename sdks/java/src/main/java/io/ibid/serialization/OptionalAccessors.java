@@ -10,14 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a value as what it may be: each {@code asXOrNull} gives null when it is something else, or a number out of the
- * range. Integer accessors take integers only; those for floating point every number that they can hold exactly.
+ * The accessors that never throw. Each {@code asXOrNull} returns null if the value has another type, or is a number out
+ * of range. The integer accessors accept only integers. The floating-point accessors also accept integers that they can
+ * hold exactly.
  */
 abstract class OptionalAccessors {
 
     /**
-     * The engine's value; null when it has none for this: an integer beyond 64 bits, a tag, or something that holds one
-     * of them.
+     * Returns the engine's value. Returns null for an integer beyond 64 bits, a tagged value, or a container that holds
+     * one of those.
      */
     abstract @Nullable Value valueOrNull();
 
@@ -71,7 +72,7 @@ abstract class OptionalAccessors {
         return number == null || number.signum() < 0 ? null : DittoULong.of(number.longValue());
     }
 
-    /** Any integer, those in the tags 2 and 3 included. */
+    /** Returns any integer, including one with the tag 2 or 3. */
     public @Nullable BigInteger asBigIntegerOrNull() {
         return this instanceof DittoCborSerializable.Tagged tagged ? tagged.bigIntegerOrNull() : integerOrNull();
     }
@@ -84,7 +85,7 @@ abstract class OptionalAccessors {
         };
     }
 
-    /** Any number that a double holds exactly. */
+    /** Returns any number that a double holds exactly. */
     public @Nullable Double asDoubleOrNull() {
         if (valueOrNull() instanceof Value.Float(double number)) {
             return number;
@@ -93,12 +94,15 @@ abstract class OptionalAccessors {
         if (integer == null) {
             return null;
         }
-        // Those are exact whose significant part fits 53 bits.
+        // An integer is exact if its significant bits fit into 53.
         int bits = integer.abs().bitLength() - Math.max(0, integer.getLowestSetBit());
         return bits <= 53 ? Double.valueOf(integer.doubleValue()) : null;
     }
 
-    /** Any number in the range of floats, rounded to the nearest; an integer only if a float holds it exactly. */
+    /**
+     * Returns a number in the range of floats, rounded to the nearest float. An integer is accepted only if a float
+     * holds it exactly.
+     */
     public @Nullable Float asFloatOrNull() {
         Double number = asDoubleOrNull();
         if (number == null) {
@@ -110,12 +114,12 @@ abstract class OptionalAccessors {
         return fits ? Float.valueOf(nearest) : null;
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte @Nullable [] asByteStringOrNull() {
         return valueOrNull() instanceof Value.Binary(byte[] bytes) ? bytes.clone() : null;
     }
 
-    /** The elements of an array; unmodifiable. */
+    /** Returns the elements of an array. Unmodifiable. */
     public @Nullable List<DittoCborSerializable> asListOrNull() {
         if (!(this instanceof DittoCborSerializable.Array array)) {
             return null;

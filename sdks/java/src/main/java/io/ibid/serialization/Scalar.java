@@ -2,7 +2,7 @@ package io.ibid.serialization;
 
 import io.ibid.core.value.Value;
 
-/** A value that holds no others and that the engine has too. */
+/** A value that contains no other values, and that the engine can represent. */
 abstract sealed class Scalar extends DittoCborSerializable
         permits DittoCborSerializable.BooleanValue,
                 DittoCborSerializable.ByteString,

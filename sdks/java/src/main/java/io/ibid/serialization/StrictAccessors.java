@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a value as what it has to be. Each {@code asX} throws a {@link DittoException.ValidationException} with the
- * code {@code validation/type-mismatch} when it is something else, or a number out of the range.
+ * The accessors for a value of a known type. Each {@code asX} throws a {@link DittoException.ValidationException} with
+ * the code {@code validation/type-mismatch} if the value has another type, or is a number out of range.
  */
 abstract class StrictAccessors extends OptionalAccessors {
 
@@ -32,67 +32,70 @@ abstract class StrictAccessors extends OptionalAccessors {
         return asBoolean();
     }
 
-    /** An integer from -128 to 127. */
+    /** Returns an integer from -128 to 127. */
     public byte asByte() throws DittoException {
         return require(asByteOrNull(), "8-bit integer");
     }
 
-    /** An integer from -32,768 to 32,767. */
+    /** Returns an integer from -32,768 to 32,767. */
     public short asShort() throws DittoException {
         return require(asShortOrNull(), "16-bit integer");
     }
 
-    /** An integer from -2^31 to 2^31 - 1. */
+    /** Returns an integer from -2^31 to 2^31 - 1. */
     public int asInt() throws DittoException {
         return require(asIntOrNull(), "32-bit integer");
     }
 
-    /** An integer from -2^63 to 2^63 - 1. */
+    /** Returns an integer from -2^63 to 2^63 - 1. */
     public long asLong() throws DittoException {
         return require(asLongOrNull(), "integer");
     }
 
-    /** Any number that a float holds exactly. */
+    /**
+     * Returns a number in the range of floats, rounded to the nearest float. An integer is accepted only if a float
+     * holds it exactly.
+     */
     public float asFloat() throws DittoException {
         return require(asFloatOrNull(), "number that fits a float");
     }
 
-    /** Any number that a double holds exactly. */
+    /** Returns any number that a double holds exactly. */
     public double asDouble() throws DittoException {
         return require(asDoubleOrNull(), "number that fits a double");
     }
 
-    /** Any integer, those in the tags 2 and 3 included. */
+    /** Returns any integer, including one with the tag 2 or 3. */
     public BigInteger asBigInteger() throws DittoException {
         return require(asBigIntegerOrNull(), "integer");
     }
 
-    /** An integer from 0 to 255. */
+    /** Returns an integer from 0 to 255. */
     public short asUnsignedByte() throws DittoException {
         return require(asUnsignedByteOrNull(), "unsigned 8-bit integer");
     }
 
-    /** An integer from 0 to 65,535. */
+    /** Returns an integer from 0 to 65,535. */
     public int asUnsignedShort() throws DittoException {
         return require(asUnsignedShortOrNull(), "unsigned 16-bit integer");
     }
 
-    /** An integer from 0 to 2^32 - 1. */
+    /** Returns an integer from 0 to 2^32 - 1. */
     public long asUnsignedInt() throws DittoException {
         return require(asUnsignedIntOrNull(), "unsigned 32-bit integer");
     }
 
-    /** An integer from 0 to 2^64 - 1. */
+    /** Returns an integer from 0 to 2^64 - 1. */
     public DittoULong asUnsignedLong() throws DittoException {
         return require(asUnsignedLongOrNull(), "unsigned 64-bit integer");
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] asByteString() throws DittoException {
         return require(asByteStringOrNull(), "byte string");
     }
 
-    /** The elements of an array; unmodifiable. */
+    /** Returns the elements of an array. Unmodifiable. */
     public List<DittoCborSerializable> asList() throws DittoException {
         return require(asListOrNull(), "array");
     }
@@ -101,7 +104,7 @@ abstract class StrictAccessors extends OptionalAccessors {
         return require(asDictionaryOrNull(), "dictionary");
     }
 
-    /** The token that a document holds in place of an attachment. */
+    /** Returns the token that a document holds in place of an attachment. */
     public DittoAttachmentToken asAttachmentToken() throws DittoException {
         return require(asAttachmentTokenOrNull(), "attachment token");
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The ways to make a value. */
+/** The factory methods of {@link DittoCborSerializable}. */
 abstract class ValueFactories extends NullableAccessors {
 
     public static DittoCborSerializable of(String text) {
@@ -31,7 +31,7 @@ abstract class ValueFactories extends NullableAccessors {
         return DittoCborSerializable.of(BigInteger.valueOf(number));
     }
 
-    /** From -2^64 to 2^64 - 1 an integer, beyond that a number in the tag 2 or 3. */
+    /** Returns an integer for numbers from -2^64 to 2^64 - 1, and a value with the tag 2 or 3 beyond that. */
     public static DittoCborSerializable of(BigInteger number) {
         return Whole.fromInteger(Objects.requireNonNull(number, "number"));
     }
@@ -40,40 +40,40 @@ abstract class ValueFactories extends NullableAccessors {
         return DittoCborSerializable.of(Objects.requireNonNull(number, "number").toBigInteger());
     }
 
-    /** NaN and the infinities become null. */
+    /** Returns a number. NaN and the infinities become null. */
     public static DittoCborSerializable of(float number) {
         return Float.isFinite(number)
                 ? new DittoCborSerializable.FloatValue(new Value.Float(number))
                 : DittoCborSerializable.NullValue.INSTANCE;
     }
 
-    /** NaN and the infinities become null. */
+    /** Returns a number. NaN and the infinities become null. */
     public static DittoCborSerializable of(double number) {
         return DittoCborSerializable.wrap(PlainValues.valueOf(number));
     }
 
-    /** A copy of the bytes. */
+    /** Returns a byte string with a copy of the bytes. */
     public static DittoCborSerializable of(byte[] bytes) {
         return DittoCborSerializable.wrap(
                 new Value.Binary(Objects.requireNonNull(bytes, "bytes").clone()));
     }
 
-    /** @throws IllegalArgumentException when an element is no value */
+    /** @throws IllegalArgumentException if an element cannot be converted to a value */
     public static DittoCborSerializable.Array of(List<?> elements) {
         return (DittoCborSerializable.Array) from(Objects.requireNonNull(elements, "elements"));
     }
 
-    /** @throws IllegalArgumentException when a value is none */
+    /** @throws IllegalArgumentException if a field cannot be converted to a value */
     public static DittoCborSerializable.Dictionary of(Map<String, ?> fields) {
         return (DittoCborSerializable.Dictionary) from(Objects.requireNonNull(fields, "fields"));
     }
 
     /**
-     * The value of an object: null, a boxed primitive, text, a character or an enum's constant (as text), bytes, an
-     * integer of any size, an iterable or an array, a map with text as keys, a value of this class, or a record or
-     * bean, whose properties Jackson reads.
+     * Converts an object to a value. It accepts null, boxed primitives, strings, bytes, integers of any size,
+     * iterables, arrays, maps with string keys, and values of this class. Characters and enums become strings. Jackson
+     * reads the properties of a record or bean.
      *
-     * @throws IllegalArgumentException naming the class that is none of these
+     * @throws IllegalArgumentException naming the class that cannot be converted
      */
     public static DittoCborSerializable from(@Nullable Object object) {
         try {
@@ -109,7 +109,7 @@ abstract class ValueFactories extends NullableAccessors {
     }
 
     /**
-     * Reads any well-formed CBOR whose maps have text as keys.
+     * Reads any well-formed CBOR whose maps have string keys.
      *
      * @throws DittoException.ValidationException {@code validation/invalid-cbor}
      */

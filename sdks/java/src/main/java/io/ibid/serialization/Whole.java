@@ -5,7 +5,7 @@ import io.ibid.core.value.Value;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Integers of any size: CBOR has an own form up to 64 bits and a sign, and tagged bytes beyond. */
+/** An integer. CBOR encodes up to 64 bits and a sign directly, and larger integers as tagged bytes. */
 abstract sealed class Whole extends DittoCborSerializable
         permits DittoCborSerializable.NegativeInteger, DittoCborSerializable.UnsignedInteger {
     private static final int TAG_POSITIVE = 2;
@@ -48,7 +48,7 @@ abstract sealed class Whole extends DittoCborSerializable
                 DittoULong.of(isNegative ? TAG_NEGATIVE : TAG_POSITIVE), DittoCborSerializable.of(digits));
     }
 
-    /** The number in the bytes of a tag; null when the tag is another one. */
+    /** Returns the big integer in the bytes of a tagged value, or null if the tag is neither 2 nor 3. */
     static @Nullable BigInteger ofTag(long tag, byte[] bytes) {
         BigInteger magnitude = new BigInteger(1, bytes);
         return tag == TAG_POSITIVE ? magnitude : tag == TAG_NEGATIVE ? magnitude.not() : null;

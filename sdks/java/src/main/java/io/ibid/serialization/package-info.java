@@ -1,4 +1,6 @@
-/** Values as statements take and give them: {@link io.ibid.serialization.DittoCborSerializable} and its kinds. */
+/**
+ * The values that statements accept and return: {@link io.ibid.serialization.DittoCborSerializable} and its subclasses.
+ */
 @NullMarked
 package io.ibid.serialization;
 

@@ -4,14 +4,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bluetooth LE. Without a {@link DittoRadio} driver its transport reports the condition {@code NoBleHardware}. Not
- * thread-safe; an instance takes a copy.
+ * The settings of Bluetooth LE. Without a {@link DittoRadio} driver, the transport reports the condition
+ * {@code NoBleHardware}. Not thread-safe; a database keeps its own copy.
  */
 public final class DittoBluetoothLeConfig {
     private boolean enabled;
     private DittoRadio.Settings settings = DittoRadio.Settings.DEFAULT;
 
-    /** Off by default. */
+    /** Returns whether Bluetooth LE is enabled; false by default. */
     public boolean isEnabled() {
         return enabled;
     }
@@ -21,7 +21,7 @@ public final class DittoBluetoothLeConfig {
         this.enabled = enabled;
     }
 
-    /** {@code MEDIUM} by default. */
+    /** Returns the transmit power of advertisements; {@code MEDIUM} by default. */
     public DittoAdvertisementPower getAdvertisementPower() {
         return settings.advertisementPower();
     }
@@ -31,7 +31,7 @@ public final class DittoBluetoothLeConfig {
         settings = new DittoRadio.Settings(advertisementPower, settings.advertisementInterval(), settings.mtuRequest());
     }
 
-    /** {@code HIGH} by default. */
+    /** Returns the frequency of advertisements; {@code HIGH} by default. */
     public DittoAdvertisementFrequency getAdvertisementInterval() {
         return settings.advertisementInterval();
     }
@@ -41,7 +41,7 @@ public final class DittoBluetoothLeConfig {
         settings = new DittoRadio.Settings(settings.advertisementPower(), advertisementInterval, settings.mtuRequest());
     }
 
-    /** The MTU that Android asks for on a GATT connection, from 23 to 517, which is the default. */
+    /** Returns the MTU that Android requests on a GATT connection: from 23 to 517, and 517 by default. */
     public int getMtuRequest() {
         return settings.mtuRequest();
     }
@@ -75,11 +75,11 @@ public final class DittoBluetoothLeConfig {
         return "DittoBluetoothLeConfig[enabled=" + enabled + ", " + settings + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoBluetoothLeConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoBluetoothLeConfig());
         }
@@ -88,7 +88,7 @@ public final class DittoBluetoothLeConfig {
             this.config = config;
         }
 
-        /** Off by default. */
+        /** Returns whether Bluetooth LE is enabled; false by default. */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -104,7 +104,7 @@ public final class DittoBluetoothLeConfig {
             return this;
         }
 
-        /** {@code MEDIUM} by default. */
+        /** Returns the transmit power of advertisements; {@code MEDIUM} by default. */
         public DittoAdvertisementPower getAdvertisementPower() {
             return config.getAdvertisementPower();
         }
@@ -120,7 +120,7 @@ public final class DittoBluetoothLeConfig {
             return this;
         }
 
-        /** {@code HIGH} by default. */
+        /** Returns the frequency of advertisements; {@code HIGH} by default. */
         public DittoAdvertisementFrequency getAdvertisementInterval() {
             return config.getAdvertisementInterval();
         }
@@ -136,7 +136,7 @@ public final class DittoBluetoothLeConfig {
             return this;
         }
 
-        /** The MTU that Android asks for on a GATT connection, from 23 to 517, which is the default. */
+        /** Returns the MTU that Android requests on a GATT connection: from 23 to 517, and 517 by default. */
         public int getMtuRequest() {
             return config.getMtuRequest();
         }
@@ -152,7 +152,7 @@ public final class DittoBluetoothLeConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoBluetoothLeConfig build() {
             return config.copy();
         }

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a peer connects to, again and again until it succeeds. Nobody by default. Not thread-safe; an instance takes a
- * copy.
+ * The addresses that a peer connects to, with retries until it succeeds. There are none by default. Not thread-safe; a
+ * database keeps its own copy.
  */
 public final class DittoConnect {
     private static final int RETRY_MS = 5_000;
@@ -18,7 +18,7 @@ public final class DittoConnect {
     private Set<String> websocketUrls = new LinkedHashSet<>();
     private int retryIntervalMs = RETRY_MS;
 
-    /** Addresses of peers as {@code host:port}, an IPv6 host in brackets. Can be changed. */
+    /** Returns the modifiable set of peer addresses, as {@code host:port} with an IPv6 host in brackets. */
     public Set<String> tcpServers() {
         return tcpServers;
     }
@@ -28,29 +28,29 @@ public final class DittoConnect {
         return tcpServers;
     }
 
-    /** These alone are the {@code host:port} of peers to keep a connection to. */
+    /** Replaces the {@code host:port} addresses of the peers to stay connected to. */
     public DittoConnect setTcpServers(String... addresses) {
         return setTcpServers(List.of(addresses));
     }
 
-    /** These alone are the {@code host:port} of peers to keep a connection to. */
+    /** Replaces the {@code host:port} addresses of the peers to stay connected to. */
     public DittoConnect setTcpServers(Collection<String> addresses) {
         tcpServers = new LinkedHashSet<>(addresses);
         return this;
     }
 
-    /** More {@code host:port} of peers to keep a connection to. */
+    /** Adds {@code host:port} addresses of peers to stay connected to. */
     public DittoConnect addTcpServers(String... addresses) {
         return addTcpServers(List.of(addresses));
     }
 
-    /** More {@code host:port} of peers to keep a connection to. */
+    /** Adds {@code host:port} addresses of peers to stay connected to. */
     public DittoConnect addTcpServers(Collection<String> addresses) {
         tcpServers.addAll(addresses);
         return this;
     }
 
-    /** Addresses of servers as {@code ws(s)://host[:port][/path]}. Can be changed. */
+    /** Returns the modifiable set of server URLs, as {@code ws(s)://host[:port][/path]}. */
     public Set<String> websocketUrls() {
         return websocketUrls;
     }
@@ -60,29 +60,29 @@ public final class DittoConnect {
         return websocketUrls;
     }
 
-    /** These alone are the {@code ws} and {@code wss} URLs to keep a connection to. */
+    /** Replaces the {@code ws} and {@code wss} URLs to stay connected to. */
     public DittoConnect setWebsocketUrls(String... addresses) {
         return setWebsocketUrls(List.of(addresses));
     }
 
-    /** These alone are the {@code ws} and {@code wss} URLs to keep a connection to. */
+    /** Replaces the {@code ws} and {@code wss} URLs to stay connected to. */
     public DittoConnect setWebsocketUrls(Collection<String> addresses) {
         websocketUrls = new LinkedHashSet<>(addresses);
         return this;
     }
 
-    /** More {@code ws} and {@code wss} URLs to keep a connection to. */
+    /** Adds {@code ws} and {@code wss} URLs to stay connected to. */
     public DittoConnect addWebsocketUrls(String... addresses) {
         return addWebsocketUrls(List.of(addresses));
     }
 
-    /** More {@code ws} and {@code wss} URLs to keep a connection to. */
+    /** Adds {@code ws} and {@code wss} URLs to stay connected to. */
     public DittoConnect addWebsocketUrls(Collection<String> addresses) {
         websocketUrls.addAll(addresses);
         return this;
     }
 
-    /** The longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
+    /** Returns the longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
     public int getRetryIntervalMs() {
         return retryIntervalMs;
     }
@@ -117,11 +117,11 @@ public final class DittoConnect {
                 + retryIntervalMs + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoConnect config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoConnect());
         }
@@ -130,7 +130,7 @@ public final class DittoConnect {
             this.config = config;
         }
 
-        /** Addresses of peers as {@code host:port}, an IPv6 host in brackets. Can be changed. */
+        /** Returns the modifiable set of peer addresses, as {@code host:port} with an IPv6 host in brackets. */
         public Set<String> tcpServers() {
             return config.tcpServers;
         }
@@ -140,29 +140,29 @@ public final class DittoConnect {
             return config.tcpServers;
         }
 
-        /** These alone are the {@code host:port} of peers to keep a connection to. */
+        /** Replaces the {@code host:port} addresses of the peers to stay connected to. */
         public Builder setTcpServers(String... addresses) {
             return setTcpServers(List.of(addresses));
         }
 
-        /** These alone are the {@code host:port} of peers to keep a connection to. */
+        /** Replaces the {@code host:port} addresses of the peers to stay connected to. */
         public Builder setTcpServers(Collection<String> addresses) {
             config.tcpServers = new LinkedHashSet<>(addresses);
             return this;
         }
 
-        /** More {@code host:port} of peers to keep a connection to. */
+        /** Adds {@code host:port} addresses of peers to stay connected to. */
         public Builder addTcpServers(String... addresses) {
             return addTcpServers(List.of(addresses));
         }
 
-        /** More {@code host:port} of peers to keep a connection to. */
+        /** Adds {@code host:port} addresses of peers to stay connected to. */
         public Builder addTcpServers(Collection<String> addresses) {
             config.tcpServers.addAll(addresses);
             return this;
         }
 
-        /** Addresses of servers as {@code ws(s)://host[:port][/path]}. Can be changed. */
+        /** Returns the modifiable set of server URLs, as {@code ws(s)://host[:port][/path]}. */
         public Set<String> websocketUrls() {
             return config.websocketUrls;
         }
@@ -172,35 +172,35 @@ public final class DittoConnect {
             return config.websocketUrls;
         }
 
-        /** These alone are the {@code ws} and {@code wss} URLs to keep a connection to. */
+        /** Replaces the {@code ws} and {@code wss} URLs to stay connected to. */
         public Builder setWebsocketUrls(String... addresses) {
             return setWebsocketUrls(List.of(addresses));
         }
 
-        /** These alone are the {@code ws} and {@code wss} URLs to keep a connection to. */
+        /** Replaces the {@code ws} and {@code wss} URLs to stay connected to. */
         public Builder setWebsocketUrls(Collection<String> addresses) {
             config.websocketUrls = new LinkedHashSet<>(addresses);
             return this;
         }
 
-        /** More {@code ws} and {@code wss} URLs to keep a connection to. */
+        /** Adds {@code ws} and {@code wss} URLs to stay connected to. */
         public Builder addWebsocketUrls(String... addresses) {
             return addWebsocketUrls(List.of(addresses));
         }
 
-        /** More {@code ws} and {@code wss} URLs to keep a connection to. */
+        /** Adds {@code ws} and {@code wss} URLs to stay connected to. */
         public Builder addWebsocketUrls(Collection<String> addresses) {
             config.websocketUrls.addAll(addresses);
             return this;
         }
 
-        /** The longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
+        /** Sets the longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
         public Builder retryIntervalMs(int milliseconds) {
             config.setRetryIntervalMs(milliseconds);
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoConnect build() {
             return config.copy();
         }

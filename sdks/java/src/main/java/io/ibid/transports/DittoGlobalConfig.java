@@ -3,7 +3,7 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Settings for all transports. Not thread-safe; an instance takes a copy. */
+/** Settings for all transports. Not thread-safe; a database keeps its own copy. */
 public final class DittoGlobalConfig {
     private static final long GROUP_MAX = 0xFFFF_FFFFL;
 
@@ -11,13 +11,14 @@ public final class DittoGlobalConfig {
     private long routingHint;
 
     /**
-     * Peers that find each other by themselves connect only within one group: 0 to 2^32 - 1, 0 by default. No security.
+     * Returns the sync group: from 0 to 2^32 - 1, and 0 by default. Peers that discover each other connect only within
+     * one group. Groups provide no security.
      */
     public long getSyncGroup() {
         return syncGroup;
     }
 
-    /** @throws IllegalArgumentException when it is not from 0 to 2^32 - 1 */
+    /** @throws IllegalArgumentException if the group is not from 0 to 2^32 - 1 */
     public void setSyncGroup(long group) {
         if (group < 0 || group > GROUP_MAX) {
             throw new IllegalArgumentException("the sync group must be from 0 to 2^32 - 1, not " + group);
@@ -26,14 +27,14 @@ public final class DittoGlobalConfig {
     }
 
     /**
-     * A number that logins and WebSockets send in the header {@code X-DITTO-ROUTING-HINT}, so that a load balancer can
-     * lead related peers to one server. 0, the default, sends none.
+     * Returns the number that logins and WebSockets send in the header {@code X-DITTO-ROUTING-HINT}, so that a load
+     * balancer can route related peers to one server. With 0, the default, no header is sent.
      */
     public long getRoutingHint() {
         return routingHint;
     }
 
-    /** @throws IllegalArgumentException when it is negative */
+    /** @throws IllegalArgumentException if the hint is negative */
     public void setRoutingHint(long hint) {
         if (hint < 0) {
             throw new IllegalArgumentException("the routing hint is negative: " + hint);
@@ -65,11 +66,11 @@ public final class DittoGlobalConfig {
         return "DittoGlobalConfig[syncGroup=" + syncGroup + ", routingHint=" + routingHint + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoGlobalConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoGlobalConfig());
         }
@@ -100,7 +101,7 @@ public final class DittoGlobalConfig {
             config.setRoutingHint(hint);
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoGlobalConfig build() {
             return config.copy();
         }

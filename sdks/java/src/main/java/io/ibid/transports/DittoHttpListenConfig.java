@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listening for HTTP. Off; all addresses; port 80. It takes the server's library on the class path. Not thread-safe; an
- * instance takes a copy.
+ * The settings of the HTTP listener, which needs the server library on the class path. By default it is disabled, and
+ * binds port 80 on all addresses. Not thread-safe; a database keeps its own copy.
  */
 public final class DittoHttpListenConfig {
     private boolean enabled;
@@ -16,7 +16,7 @@ public final class DittoHttpListenConfig {
     private @Nullable String tlsCertificatePath;
     private @Nullable String staticContentPath;
 
-    /** Off by default. */
+    /** Returns whether the listener is enabled; false by default. */
     public boolean isEnabled() {
         return enabled;
     }
@@ -26,7 +26,7 @@ public final class DittoHttpListenConfig {
         this.enabled = enabled;
     }
 
-    /** The address to bind, an IPv6 one in brackets. */
+    /** Returns the address to bind. An IPv6 address is in brackets. */
     public String getInterfaceIp() {
         return interfaceIp;
     }
@@ -36,7 +36,7 @@ public final class DittoHttpListenConfig {
         this.interfaceIp = Objects.requireNonNull(interfaceIp, "interfaceIp");
     }
 
-    /** 0 is any free port. */
+    /** Returns the port to bind. 0 means any free port. */
     public int getPort() {
         return port;
     }
@@ -46,7 +46,7 @@ public final class DittoHttpListenConfig {
         this.port = port;
     }
 
-    /** Whether peers may sync over WebSocket here; not by default. */
+    /** Returns whether peers may sync over WebSocket on this port; false by default. */
     public boolean isWebsocketSync() {
         return websocketSync;
     }
@@ -56,7 +56,7 @@ public final class DittoHttpListenConfig {
         this.websocketSync = websocketSync;
     }
 
-    /** The PEM file of the private key, without a passphrase; null by default. */
+    /** Returns the PEM file of the private key, which must have no passphrase; null by default. */
     public @Nullable String getTlsKeyPath() {
         return tlsKeyPath;
     }
@@ -67,8 +67,8 @@ public final class DittoHttpListenConfig {
     }
 
     /**
-     * The PEM file of the certificate chain, reloaded when it changes. Null by default: plain HTTP, on loopback
-     * addresses only.
+     * Returns the PEM file of the certificate chain, which is reloaded when it changes. Null, the default, means plain
+     * HTTP on loopback addresses only.
      */
     public @Nullable String getTlsCertificatePath() {
         return tlsCertificatePath;
@@ -79,7 +79,7 @@ public final class DittoHttpListenConfig {
         this.tlsCertificatePath = tlsCertificatePath;
     }
 
-    /** A folder with files to serve to everybody who reaches the port; null by default. */
+    /** Returns the folder whose files are served to every client, without authentication; null by default. */
     public @Nullable String getStaticContentPath() {
         return staticContentPath;
     }
@@ -126,11 +126,11 @@ public final class DittoHttpListenConfig {
                 + tlsCertificatePath + ", staticContentPath=" + staticContentPath + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoHttpListenConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoHttpListenConfig());
         }
@@ -139,7 +139,7 @@ public final class DittoHttpListenConfig {
             this.config = config;
         }
 
-        /** Off by default. */
+        /** Returns whether the listener is enabled; false by default. */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -155,7 +155,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** The address to bind, an IPv6 one in brackets. */
+        /** Returns the address to bind. An IPv6 address is in brackets. */
         public String getInterfaceIp() {
             return config.interfaceIp;
         }
@@ -171,7 +171,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** 0 is any free port. */
+        /** Returns the port to bind. 0 means any free port. */
         public int getPort() {
             return config.port;
         }
@@ -187,7 +187,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** Whether peers may sync over WebSocket here; not by default. */
+        /** Returns whether peers may sync over WebSocket on this port; false by default. */
         public boolean isWebsocketSync() {
             return config.websocketSync;
         }
@@ -203,7 +203,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** The PEM file of the private key, without a passphrase; null by default. */
+        /** Returns the PEM file of the private key, which must have no passphrase; null by default. */
         public @Nullable String getTlsKeyPath() {
             return config.tlsKeyPath;
         }
@@ -219,7 +219,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** The PEM file of the certificate chain, reloaded when it changes; null by default. */
+        /** Returns the PEM file of the certificate chain, which is reloaded when it changes; null by default. */
         public @Nullable String getTlsCertificatePath() {
             return config.tlsCertificatePath;
         }
@@ -235,7 +235,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** A folder with files to serve to everybody who reaches the port; null by default. */
+        /** Returns the folder whose files are served to every client, without authentication; null by default. */
         public @Nullable String getStaticContentPath() {
             return config.staticContentPath;
         }
@@ -251,7 +251,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoHttpListenConfig build() {
             return config.copy();
         }

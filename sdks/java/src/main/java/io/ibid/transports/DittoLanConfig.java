@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the peers of the same database and sync group on the local network, and syncs with them. The peer needs a
- * shared key or a login. Not thread-safe; an instance takes a copy.
+ * The settings for discovering peers of the same database and sync group on the local network. Discovery needs a shared
+ * key or a login. Not thread-safe; a database keeps its own copy.
  */
 public final class DittoLanConfig {
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
@@ -16,7 +16,10 @@ public final class DittoLanConfig {
     private boolean mdnsEnabled = true;
     private boolean multicastEnabled = true;
 
-    /** Off in a new configuration, and on in the one that an instance starts with. */
+    /**
+     * Returns whether LAN discovery is enabled. It is false in a new configuration, and true in the one that a database
+     * starts with.
+     */
     public boolean isEnabled() {
         return enabled;
     }
@@ -27,8 +30,8 @@ public final class DittoLanConfig {
     }
 
     /**
-     * Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers}
-     * are.
+     * Returns whether peers are discovered by mDNS; true by default. Without mDNS, only the peers in
+     * {@code transports_discovered_peers} are found.
      */
     public boolean isMdnsEnabled() {
         return mdnsEnabled;
@@ -83,11 +86,11 @@ public final class DittoLanConfig {
                 + multicastEnabled + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoLanConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoLanConfig());
         }
@@ -96,7 +99,10 @@ public final class DittoLanConfig {
             this.config = config;
         }
 
-        /** Off in a new configuration, and on in the one that an instance starts with. */
+        /**
+         * Returns whether LAN discovery is enabled. It is false in a new configuration, and true in the one that a
+         * database starts with.
+         */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -113,8 +119,8 @@ public final class DittoLanConfig {
         }
 
         /**
-         * Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers}
-         * are.
+         * Returns whether peers are discovered by mDNS; true by default. Without mDNS, only the peers in
+         * {@code transports_discovered_peers} are found.
          */
         public boolean isMdnsEnabled() {
             return config.mdnsEnabled;
@@ -150,7 +156,7 @@ public final class DittoLanConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoLanConfig build() {
             return config.copy();
         }

@@ -3,12 +3,15 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Where a peer waits for others. All off by default. Not thread-safe; an instance takes a copy. */
+/**
+ * The ports on which a peer accepts connections. All are disabled by default. Not thread-safe; a database keeps its own
+ * copy.
+ */
 public final class DittoListen {
     private DittoTcpListenConfig tcp = new DittoTcpListenConfig();
     private DittoHttpListenConfig http = new DittoHttpListenConfig();
 
-    /** Listening for peers. */
+    /** Returns the settings of the TCP listener. */
     public DittoTcpListenConfig getTcp() {
         return tcp;
     }
@@ -18,7 +21,7 @@ public final class DittoListen {
         this.tcp = Objects.requireNonNull(tcp, "tcp");
     }
 
-    /** Listening for HTTP and WebSocket. */
+    /** Returns the settings of the listener for HTTP and WebSocket. */
     public DittoHttpListenConfig getHttp() {
         return http;
     }
@@ -28,7 +31,7 @@ public final class DittoListen {
         this.http = Objects.requireNonNull(http, "http");
     }
 
-    /** Independent of this one. */
+    /** Returns a deep copy. */
     DittoListen copy() {
         DittoListen copy = new DittoListen();
         copy.tcp = tcp.copy();
@@ -51,11 +54,11 @@ public final class DittoListen {
         return "DittoListen[tcp=" + tcp + ", http=" + http + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoListen config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoListen());
         }
@@ -64,7 +67,7 @@ public final class DittoListen {
             this.config = config;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoTcpListenConfig.Builder tcp() {
             return new DittoTcpListenConfig.Builder(config.tcp);
         }
@@ -74,19 +77,19 @@ public final class DittoListen {
             return tcp();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder tcp(UpdateTcpListenConfig update) {
             update.update(tcp());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setTcp(DittoTcpListenConfig tcp) {
             config.setTcp(tcp.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoHttpListenConfig.Builder http() {
             return new DittoHttpListenConfig.Builder(config.http);
         }
@@ -96,19 +99,19 @@ public final class DittoListen {
             return http();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder http(UpdateHttpListenConfig update) {
             update.update(http());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setHttp(DittoHttpListenConfig http) {
             config.setHttp(http.copy());
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoListen build() {
             return config.copy();
         }

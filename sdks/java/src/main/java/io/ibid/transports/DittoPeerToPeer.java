@@ -4,15 +4,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transports that find peers by themselves. All off by default; an instance that was not configured has them on.
- * Not thread-safe; an instance takes a copy.
+ * The transports that discover peers automatically. All are disabled in a new configuration, and enabled in the one
+ * that a database starts with. Not thread-safe; a database keeps its own copy.
  */
 public final class DittoPeerToPeer {
     private DittoBluetoothLeConfig bluetoothLe = new DittoBluetoothLeConfig();
     private DittoLanConfig lan = new DittoLanConfig();
     private DittoWifiAwareConfig wifiAware = new DittoWifiAwareConfig();
 
-    /** Needs a driver: that of {@code ibid-android}, {@code ibid-bluez} or the application. */
+    /**
+     * Returns the settings of Bluetooth LE, which needs a driver from {@code ibid-android}, {@code ibid-bluez} or the
+     * application.
+     */
     public DittoBluetoothLeConfig getBluetoothLe() {
         return bluetoothLe;
     }
@@ -22,7 +25,7 @@ public final class DittoPeerToPeer {
         this.bluetoothLe = Objects.requireNonNull(bluetoothLe, "bluetoothLe");
     }
 
-    /** Discovery of peers on the local network. */
+    /** Returns the settings of discovery on the local network. */
     public DittoLanConfig getLan() {
         return lan;
     }
@@ -32,7 +35,7 @@ public final class DittoPeerToPeer {
         this.lan = Objects.requireNonNull(lan, "lan");
     }
 
-    /** Needs {@code ibid-android}. */
+    /** Returns the settings of Wi-Fi Aware, which needs {@code ibid-android}. */
     public DittoWifiAwareConfig getWifiAware() {
         return wifiAware;
     }
@@ -48,7 +51,7 @@ public final class DittoPeerToPeer {
         wifiAware.setEnabled(on);
     }
 
-    /** Independent of this one. */
+    /** Returns a deep copy. */
     DittoPeerToPeer copy() {
         DittoPeerToPeer copy = new DittoPeerToPeer();
         copy.bluetoothLe = bluetoothLe.copy();
@@ -75,11 +78,11 @@ public final class DittoPeerToPeer {
         return "DittoPeerToPeer[bluetoothLe=" + bluetoothLe + ", lan=" + lan + ", wifiAware=" + wifiAware + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoPeerToPeer config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoPeerToPeer());
         }
@@ -88,7 +91,7 @@ public final class DittoPeerToPeer {
             this.config = config;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoBluetoothLeConfig.Builder bluetoothLe() {
             return new DittoBluetoothLeConfig.Builder(config.bluetoothLe);
         }
@@ -98,19 +101,19 @@ public final class DittoPeerToPeer {
             return bluetoothLe();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder bluetoothLe(UpdateBluetoothLeConfig update) {
             update.update(bluetoothLe());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setBluetoothLe(DittoBluetoothLeConfig bluetoothLe) {
             config.setBluetoothLe(bluetoothLe.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoLanConfig.Builder lan() {
             return new DittoLanConfig.Builder(config.lan);
         }
@@ -120,19 +123,19 @@ public final class DittoPeerToPeer {
             return lan();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder lan(UpdateLanConfig update) {
             update.update(lan());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setLan(DittoLanConfig lan) {
             config.setLan(lan.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoWifiAwareConfig.Builder wifiAware() {
             return new DittoWifiAwareConfig.Builder(config.wifiAware);
         }
@@ -142,19 +145,19 @@ public final class DittoPeerToPeer {
             return wifiAware();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder wifiAware(UpdateWifiAwareConfig update) {
             update.update(wifiAware());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setWifiAware(DittoWifiAwareConfig wifiAware) {
             config.setWifiAware(wifiAware.copy());
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoPeerToPeer build() {
             return config.copy();
         }

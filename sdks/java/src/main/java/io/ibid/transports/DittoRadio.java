@@ -27,11 +27,11 @@ public interface DittoRadio extends AutoCloseable {
     void scan(ScanMode mode);
 
     /**
-     * Connects to a device, and ends when the thread is interrupted or the radio is closed. Ibid makes one dial at a
-     * time.
+     * Connects to a device. The attempt ends when the thread is interrupted or the radio is closed. Ibid makes one dial
+     * at a time.
      *
      * @param handle as {@link Listener#onSeen} reported it
-     * @throws IOException if the device is out of range, or either adapter has no room for a link
+     * @throws IOException if the device is out of range, or either adapter has no capacity for a link
      */
     DittoByteStream dial(String handle) throws IOException;
 
@@ -107,7 +107,7 @@ public interface DittoRadio extends AutoCloseable {
     }
 
     /**
-     * Something that stops or harms a radio. Logs and {@code ibid doctor} show it.
+     * A problem that stops or impairs a radio. Logs and {@code ibid doctor} show it.
      *
      * @param cause one sentence that names the adapter, permission or setting
      * @param remedy one sentence

@@ -4,15 +4,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listening for TCP connections of other peers. Off; all addresses; port 4040. Not thread-safe; an instance takes a
- * copy.
+ * The settings of the TCP listener for other peers. By default it is disabled, and binds port 4040 on all addresses.
+ * Not thread-safe; a database keeps its own copy.
  */
 public final class DittoTcpListenConfig {
     private boolean enabled;
     private String interfaceIp = "[::]";
     private int port = 4040;
 
-    /** Off by default. */
+    /** Returns whether the listener is enabled; false by default. */
     public boolean isEnabled() {
         return enabled;
     }
@@ -22,7 +22,7 @@ public final class DittoTcpListenConfig {
         this.enabled = enabled;
     }
 
-    /** The address to bind, an IPv6 one in brackets. */
+    /** Returns the address to bind. An IPv6 address is in brackets. */
     public String getInterfaceIp() {
         return interfaceIp;
     }
@@ -32,7 +32,7 @@ public final class DittoTcpListenConfig {
         this.interfaceIp = Objects.requireNonNull(interfaceIp, "interfaceIp");
     }
 
-    /** 0 is any free port. */
+    /** Returns the port to bind. 0 means any free port. */
     public int getPort() {
         return port;
     }
@@ -68,11 +68,11 @@ public final class DittoTcpListenConfig {
         return "DittoTcpListenConfig[enabled=" + enabled + ", interfaceIp=" + interfaceIp + ", port=" + port + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoTcpListenConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoTcpListenConfig());
         }
@@ -81,7 +81,7 @@ public final class DittoTcpListenConfig {
             this.config = config;
         }
 
-        /** Off by default. */
+        /** Returns whether the listener is enabled; false by default. */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -97,7 +97,7 @@ public final class DittoTcpListenConfig {
             return this;
         }
 
-        /** The address to bind, an IPv6 one in brackets. */
+        /** Returns the address to bind. An IPv6 address is in brackets. */
         public String getInterfaceIp() {
             return config.interfaceIp;
         }
@@ -113,7 +113,7 @@ public final class DittoTcpListenConfig {
             return this;
         }
 
-        /** 0 is any free port. */
+        /** Returns the port to bind. 0 means any free port. */
         public int getPort() {
             return config.port;
         }
@@ -129,7 +129,7 @@ public final class DittoTcpListenConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoTcpListenConfig build() {
             return config.copy();
         }

@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a peer reaches others and lets itself be reached; a new one does neither. Not thread-safe; an instance takes a
- * copy.
+ * Specifies how a peer connects to others, and how it accepts their connections. A new configuration enables neither.
+ * Not thread-safe; a database keeps its own copy.
  */
 public final class DittoTransportConfig {
     private DittoPeerToPeer peerToPeer = new DittoPeerToPeer();
@@ -13,7 +13,7 @@ public final class DittoTransportConfig {
     private DittoListen listen = new DittoListen();
     private DittoGlobalConfig global = new DittoGlobalConfig();
 
-    /** How peers find each other. */
+    /** Returns the settings of the transports that discover peers. */
     public DittoPeerToPeer getPeerToPeer() {
         return peerToPeer;
     }
@@ -23,7 +23,7 @@ public final class DittoTransportConfig {
         this.peerToPeer = Objects.requireNonNull(peerToPeer, "peerToPeer");
     }
 
-    /** Where connections are kept to. */
+    /** Returns the addresses to stay connected to. */
     public DittoConnect getConnect() {
         return connect;
     }
@@ -33,7 +33,7 @@ public final class DittoTransportConfig {
         this.connect = Objects.requireNonNull(connect, "connect");
     }
 
-    /** Where others may connect. */
+    /** Returns the ports that accept connections. */
     public DittoListen getListen() {
         return listen;
     }
@@ -43,7 +43,7 @@ public final class DittoTransportConfig {
         this.listen = Objects.requireNonNull(listen, "listen");
     }
 
-    /** What concerns all transports. */
+    /** Returns the settings for all transports. */
     public DittoGlobalConfig getGlobal() {
         return global;
     }
@@ -63,19 +63,21 @@ public final class DittoTransportConfig {
         peerToPeer.setAllEnabled(on);
     }
 
-    /** What an instance has that was not configured: all transports that find peers by themselves are on. */
+    /**
+     * Returns the configuration that a database starts with, in which all transports that discover peers are enabled.
+     */
     public static DittoTransportConfig standard() {
         DittoTransportConfig standard = new DittoTransportConfig();
         standard.enableAllPeerToPeer();
         return standard;
     }
 
-    /** Begins with a copy of this. */
+    /** Returns a builder that starts from a copy of this configuration. */
     public Builder toBuilder() {
         return new Builder(copy());
     }
 
-    /** Independent of this one. */
+    /** Returns a deep copy. */
     public DittoTransportConfig copy() {
         DittoTransportConfig copy = new DittoTransportConfig();
         copy.peerToPeer = peerToPeer.copy();
@@ -105,11 +107,11 @@ public final class DittoTransportConfig {
                 + ", global=" + global + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoTransportConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoTransportConfig());
         }
@@ -118,7 +120,7 @@ public final class DittoTransportConfig {
             this.config = config;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoPeerToPeer.Builder peerToPeer() {
             return new DittoPeerToPeer.Builder(config.peerToPeer);
         }
@@ -128,19 +130,19 @@ public final class DittoTransportConfig {
             return peerToPeer();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder peerToPeer(UpdatePeerToPeer update) {
             update.update(peerToPeer());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setPeerToPeer(DittoPeerToPeer peerToPeer) {
             config.setPeerToPeer(peerToPeer.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoConnect.Builder connect() {
             return new DittoConnect.Builder(config.connect);
         }
@@ -150,19 +152,19 @@ public final class DittoTransportConfig {
             return connect();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder connect(UpdateConnect update) {
             update.update(connect());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setConnect(DittoConnect connect) {
             config.setConnect(connect.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoListen.Builder listen() {
             return new DittoListen.Builder(config.listen);
         }
@@ -172,19 +174,19 @@ public final class DittoTransportConfig {
             return listen();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder listen(UpdateListen update) {
             update.update(listen());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setListen(DittoListen listen) {
             config.setListen(listen.copy());
             return this;
         }
 
-        /** Edits the part in place. */
+        /** Returns a builder that edits this part of the configuration in place. */
         public DittoGlobalConfig.Builder global() {
             return new DittoGlobalConfig.Builder(config.global);
         }
@@ -194,13 +196,13 @@ public final class DittoTransportConfig {
             return global();
         }
 
-        /** Edits this part. */
+        /** Edits this part of the configuration through a callback. */
         public Builder global(UpdateGlobal update) {
             update.update(global());
             return this;
         }
 
-        /** Replaces the part by a copy of this one. */
+        /** Replaces this part of the configuration with a copy of the argument. */
         public Builder setGlobal(DittoGlobalConfig global) {
             config.setGlobal(global.copy());
             return this;
@@ -217,7 +219,7 @@ public final class DittoTransportConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoTransportConfig build() {
             return config.copy();
         }

@@ -4,13 +4,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wi-Fi Aware, on Android. Elsewhere its transport reports the condition {@code WifiDisabled}. Not thread-safe; an
- * instance takes a copy.
+ * The settings of Wi-Fi Aware, on Android. On other platforms the transport reports the condition {@code WifiDisabled}.
+ * Not thread-safe; a database keeps its own copy.
  */
 public final class DittoWifiAwareConfig {
     private boolean enabled;
 
-    /** Off by default. */
+    /** Returns whether Wi-Fi Aware is enabled; false by default. */
     public boolean isEnabled() {
         return enabled;
     }
@@ -41,11 +41,11 @@ public final class DittoWifiAwareConfig {
         return "DittoWifiAwareConfig[enabled=" + enabled + "]";
     }
 
-    /** Edits a configuration; not thread-safe. */
+    /** Edits a configuration. Not thread-safe. */
     public static final class Builder {
         private final DittoWifiAwareConfig config;
 
-        /** All values are the defaults. */
+        /** Creates a builder with the default values. */
         public Builder() {
             this(new DittoWifiAwareConfig());
         }
@@ -54,7 +54,7 @@ public final class DittoWifiAwareConfig {
             this.config = config;
         }
 
-        /** Off by default. */
+        /** Returns whether Wi-Fi Aware is enabled; false by default. */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -70,7 +70,7 @@ public final class DittoWifiAwareConfig {
             return this;
         }
 
-        /** A copy of what was set so far. */
+        /** Returns a configuration with the values that were set so far. */
         public DittoWifiAwareConfig build() {
             return config.copy();
         }

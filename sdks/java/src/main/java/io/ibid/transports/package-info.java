@@ -1,4 +1,4 @@
-/** How a peer reaches others, and lets itself be reached. */
+/** The configuration of transports: how a peer connects to others, and how it accepts their connections. */
 @NullMarked
 package io.ibid.transports;
 

@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Tells the log what a statement warns about, once per text: a program runs the same statements all the time. When too
- * many strings are known it discards them all. Any thread.
+ * Logs the warnings of each distinct statement once, because a program repeats its statements. When it has remembered
+ * too many statements, it discards them all. Thread-safe.
  */
 public final class StatementWarnings {
     private static final Logger LOG = Logs.of("io.ibid.statements");
 
-    /** Excerpts with the hash of the whole text, which may be megabytes long. */
+    /** The excerpts of the known statements, each with the hash of the whole statement, which may be megabytes long. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     /** What a run of the statement warned about. */

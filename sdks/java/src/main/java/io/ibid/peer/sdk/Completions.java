@@ -10,17 +10,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs parts of the application, which mostly take microseconds: less than to wake a thread. So one thread runs them
- * one after another, and as soon as one takes long, another thread continues with the rest; the one that is held up
- * ends when it comes back. A part that blocks for ever delays others by a millisecond, while there are threads to
- * spare. Any thread.
+ * Runs the application's continuations. Most take microseconds, which is less than waking a thread, so one thread runs
+ * them in sequence. When one takes long, another thread takes over the rest, and the delayed thread ends once its
+ * continuation returns. So a continuation that blocks forever delays the others by a millisecond, as long as threads
+ * are available. Thread-safe.
  */
 final class Completions {
 
     private final Executor threads;
     private final Executor soon;
     private final Queue<Runnable> parts = new ArrayDeque<>();
-    /** Who takes the parts; null when there are none. */
+    /** The run that currently takes continuations from the queue; null if there is none. */
     private @Nullable Run current;
 
     private boolean isWatched;
@@ -31,7 +31,7 @@ final class Completions {
         this.soon = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, threads);
     }
 
-    /** Runs the part soon; it must not throw. */
+    /** Runs the continuation soon. It must not throw. */
     void add(Runnable part) {
         Run starting = null;
         boolean watches;
@@ -51,8 +51,8 @@ final class Completions {
     }
 
     /**
-     * Holder of the lock. Whether a caller has to look soon, because parts wait behind another one and nobody looks
-     * yet.
+     * Returns whether the caller must schedule a check, because continuations wait behind another one and no check is
+     * scheduled. Requires the lock.
      */
     private boolean watches(boolean isStarting) {
         boolean begins = !isWatched && parts.size() > (isStarting ? 1 : 0);
@@ -60,7 +60,7 @@ final class Completions {
         return begins;
     }
 
-    /** Takes over from a thread that is held up, if nobody has noticed since. */
+    /** Takes over from a delayed thread, unless another thread has already done so. */
     private void look() {
         Run next = null;
         boolean watches = false;
@@ -92,7 +92,7 @@ final class Completions {
         return part;
     }
 
-    /** One thread's. */
+    /** The continuations that one thread runs in sequence. */
     private final class Run implements Runnable {
         private volatile long sinceNs = System.nanoTime();
 

@@ -14,14 +14,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values as the objects that a Java program has anyway: {@code null}, {@link Boolean}, {@link Long}, {@link Double},
+ * Converts between values and plain Java objects: {@code null}, {@link Boolean}, {@link Long}, {@link Double},
  * {@link String}, {@code byte[]}, {@link List} and {@link Map}.
  */
 public final class PlainValues {
 
     private PlainValues() {}
 
-    /** The plain object of a value; lists and maps are unmodifiable, byte strings are copies. */
+    /** Converts a value to a plain object. Lists and maps are unmodifiable, and byte strings are copies. */
     public static @Nullable Object of(Value value) {
         return switch (value) {
             case Value.Missing missing -> null;
@@ -44,7 +44,7 @@ public final class PlainValues {
         return Collections.unmodifiableList(plain);
     }
 
-    /** The fields in the order of their names. */
+    /** Converts a struct to a map, with the fields in the order of their names. */
     public static Map<String, @Nullable Object> map(Value.Struct struct) {
         Map<String, @Nullable Object> plain = LinkedHashMap.newLinkedHashMap(struct.size());
         for (int i = 0; i < struct.size(); i++) {
@@ -53,16 +53,17 @@ public final class PlainValues {
         return Collections.unmodifiableMap(plain);
     }
 
-    /** The arguments of a statement; null means none. */
+    /** Converts the arguments of a statement. Null means none. */
     public static Value.Struct arguments(@Nullable Map<String, ?> arguments) {
         return arguments == null ? Value.Struct.EMPTY : (Value.Struct) valueOf(arguments);
     }
 
     /**
-     * The value of a plain object: what {@link #of} gives, all other numbers, any map with text keys, any iterable,
-     * arrays of objects, characters and enums as text, and the value classes of the API.
+     * Converts an object to a value. It accepts the results of {@link #of}, all other numbers, maps with string keys,
+     * iterables, arrays of objects, the API's value classes, and records and beans. Characters and enums become
+     * strings.
      *
-     * @throws IbidException {@code query/arguments-invalid} naming the class that is no value
+     * @throws IbidException {@code query/arguments-invalid}, naming the class that cannot be converted
      */
     public static Value valueOf(@Nullable Object object) {
         return valueOf(object, 0);
@@ -101,7 +102,7 @@ public final class PlainValues {
         };
     }
 
-    /** Of any other class of numbers, as it writes itself. */
+    /** Converts any other kind of number through its string form. */
     private static Value decimal(Number number) {
         BigDecimal decimal;
         try {
@@ -141,7 +142,10 @@ public final class PlainValues {
         return new Value.Array(values);
     }
 
-    /** Whether {@link #valueOf} takes the object and it holds no others, as a token does not. */
+    /**
+     * Returns whether {@link #valueOf} accepts the object without looking into it as a container or bean. A token
+     * counts as a scalar.
+     */
     public static boolean isScalar(Object object) {
         return object instanceof Number
                 || object instanceof Boolean

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the threads that run parts of the application, and queues the other parts. A part may wait for a queued one,
- * so a fixed limit could deadlock. The limit therefore rises by one whenever the queue has stood still for
- * {@link #STALL_MS}. Thread-safe.
+ * Limits the threads that run the application's callbacks, and queues further callbacks. A callback may wait for a
+ * queued one, so a fixed limit could deadlock. The limit therefore rises by one whenever the queue has made no progress
+ * for {@link #STALL_MS}. Thread-safe.
  */
 final class StageThreads implements Executor {
     private static final long STALL_MS = 20;
@@ -28,7 +28,7 @@ final class StageThreads implements Executor {
     private boolean isWatched;
     private boolean hasMoved;
 
-    /** @param threads runs everything at once */
+    /** @param threads starts every task immediately */
     StageThreads(Executor threads) {
         this(threads, CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, threads));
     }

@@ -19,13 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what the API promises as a stage. All work of one database begins in the order in which it was submitted, on one
- * thread, the lane. The stages complete on the {@link StageThreads}, so that what an application hangs on a stage may
- * block, and even wait for the next stage, without holding up the database. Threads end by themselves after some
- * seconds without work, and at close.
+ * Runs the work behind the API's completion stages. All work of one database begins in the order of its submission, on
+ * the single thread of the statement queue. The stages complete on the {@link StageThreads}, so an application's
+ * callback may block, and even wait for the next stage, without blocking the database. Threads end after a few idle
+ * seconds, and at close.
  *
- * <p>Writes do not wait for each other's disk: {@link #submitAhead} begins one while those before it become durable,
- * many with one sync. Everything else begins when they have ended, and so sees what they wrote.
+ * <p>Writes are pipelined: {@link #submitAhead} begins one while earlier ones are still becoming durable, so that one
+ * fsync covers many. All other work begins after those writes have ended, and so sees them.
  */
 public final class Stages implements AutoCloseable {
 
@@ -40,8 +40,8 @@ public final class Stages implements AutoCloseable {
     private boolean closing;
 
     /**
-     * @param name begins the names of the threads
-     * @param closedError what work fails with that comes after {@link #refuseNew}
+     * @param name the prefix of the threads' names
+     * @param closedError supplies the failure of work that is submitted after {@link #refuseNew}
      */
     public Stages(String name, Supplier<? extends Exception> closedError) {
         this.closedError = closedError;
@@ -60,36 +60,33 @@ public final class Stages implements AutoCloseable {
                 TimeUnit.MILLISECONDS,
                 new SynchronousQueue<>(),
                 StatementThread.factory(name + "-stage-"),
-                // After close there is no pool any more, but whoever waits for a stage is still to be told.
+                // The pool rejects tasks after close, but pending stages must still complete.
                 (task, closed) -> Threads.daemon(name + "-stage-late", task).start());
         callbacks = new StageThreads(pool);
         completions = new Completions(callbacks);
     }
 
-    /** What the application makes of a result. */
+    /** The application's function that transforms a result. */
     public interface Continuation<T, R> {
         R apply(T result) throws Exception;
     }
 
-    /** Work that holds up the lane only until it says that it has begun. */
+    /** A task that blocks the statement queue only until it calls {@code begun}. */
     public interface Aside<T> {
         T run(Runnable begun) throws Exception;
     }
 
-    /** Work that continues by itself once it has begun. */
+    /** An asynchronous task, which continues on its own once it has begun. */
     public interface Ahead<T> {
 
         /**
-         * @param ended to be called once, on any thread, when it does not throw; with null for the one that there is
-         *     not
+         * @param ended receives the result or the failure, and null for the other argument. Call it once, on any
+         *     thread, unless this method throws
          */
         void begin(BiConsumer<? super @Nullable T, ? super @Nullable Throwable> ended) throws Exception;
     }
 
-    /**
-     * Does the work after all work that was submitted before, then continues with the application's part on a thread of
-     * its own.
-     */
+    /** Runs the work after all earlier work, and then runs the continuation on a callback thread. */
     public <T, R> CompletableFuture<R> submit(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -101,7 +98,10 @@ public final class Stages implements AutoCloseable {
         return stage;
     }
 
-    /** As {@link #submit}, but only begins the work in the lane, and not after the end of other work of this kind. */
+    /**
+     * Like {@link #submit}, but the statement queue only begins the work, and does not wait for earlier pipelined work
+     * to end.
+     */
     public <T, R> CompletableFuture<R> submitAhead(Ahead<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -132,16 +132,13 @@ public final class Stages implements AutoCloseable {
         exit();
     }
 
-    /** Lane. Until the writes that were begun have ended. */
+    /** Waits until the pipelined writes have ended. Runs on the statement queue. */
     private void awaitAhead() {
         ahead.acquireUninterruptibly(aheadMax);
         ahead.release(aheadMax);
     }
 
-    /**
-     * As {@link #submit}, but at once and beside everything else: for work that must not wait for what was submitted
-     * before.
-     */
+    /** Like {@link #submit}, but bypasses the statement queue. For work that must not wait for earlier work. */
     public <T, R> CompletableFuture<R> submitBeside(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -150,7 +147,7 @@ public final class Stages implements AutoCloseable {
         return stage;
     }
 
-    /** Does the work in the calling thread; a failure is in the stage too. */
+    /** Runs the work on the calling thread. A failure is reported through the stage. */
     public <T, R> CompletableFuture<R> submitHere(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -159,10 +156,7 @@ public final class Stages implements AutoCloseable {
         return stage;
     }
 
-    /**
-     * Begins work after all work that was submitted before, on a thread of its own; what is submitted later waits until
-     * it has begun.
-     */
+    /** Begins the work on a separate thread, after all earlier work. Later work waits only until it has begun. */
     public <T> CompletableFuture<T> submitAside(Aside<T> work) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         if (enter(stage)) {
@@ -182,12 +176,12 @@ public final class Stages implements AutoCloseable {
         return stage;
     }
 
-    /** Runs a part of the application on a thread of its own. */
+    /** Runs the application's code on a callback thread. */
     public void callback(Runnable part) {
         callbacks.execute(part);
     }
 
-    /** Waits until all work is done, or has begun, that was submitted before. */
+    /** Waits until all earlier work has ended, or in the case of {@link #submitAside} has begun. */
     public void awaitSubmitted() {
         CountDownLatch reached = new CountDownLatch(1);
         lane.execute(() -> {
@@ -197,7 +191,7 @@ public final class Stages implements AutoCloseable {
         awaitUninterruptibly(reached);
     }
 
-    /** Does long work beside all other work, on a thread of its own. */
+    /** Runs long work on a separate thread, independently of all other work. */
     public <T> CompletableFuture<T> beside(Callable<T> work) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         callbacks.execute(() -> {
@@ -244,12 +238,12 @@ public final class Stages implements AutoCloseable {
         notifyAll();
     }
 
-    /** Work that is submitted from now on fails. */
+    /** Makes all work fail that is submitted from now on. */
     public synchronized void refuseNew() {
         closing = true;
     }
 
-    /** Waits until no work is left; false when the time is over before. */
+    /** Waits until no work is left. Returns false on a timeout. */
     public synchronized boolean awaitIdle(long timeoutMs) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         boolean interrupted = false;
@@ -270,7 +264,7 @@ public final class Stages implements AutoCloseable {
         return pending == 0;
     }
 
-    /** Ends the threads when they are done with what they have. */
+    /** Ends the threads once they have finished their queued work. */
     @Override
     public void close() {
         refuseNew();
@@ -278,7 +272,7 @@ public final class Stages implements AutoCloseable {
         pool.shutdown();
     }
 
-    /** Waits for the latch; an interrupt of the thread shows when that is over. */
+    /** Waits for the latch. An interrupt is restored afterwards. */
     public static void awaitUninterruptibly(CountDownLatch latch) {
         boolean interrupted = false;
         while (latch.getCount() > 0) {

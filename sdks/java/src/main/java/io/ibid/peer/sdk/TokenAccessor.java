@@ -4,31 +4,31 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from the API's attachments and tokens to the value that a document gets, without making it public. Installed
- * by their class.
+ * Reads the token of the API's attachments and tokens, without a public method for it. {@code DittoAttachmentToken}
+ * installs the accessor.
  */
 @FunctionalInterface
 public interface TokenAccessor {
 
-    /** The token in an object of the API, null for any other object. */
+    /** Returns the token in an object of the API, or null for any other object. */
     @Nullable
     Value valueOf(Object object);
 
-    /** Called once, by the class that the door opens. */
+    /** Called once, by {@code DittoAttachmentToken}. */
     static void install(TokenAccessor accessor) {
         Installed.accessor = accessor;
     }
 
     /**
-     * The token in an object of the API, null for any other object. Before the class is initialized there are no such
-     * objects.
+     * Returns the token in an object of the API, or null for any other object. No such object exists before the
+     * accessor is installed.
      */
     static @Nullable Value tokenOf(@Nullable Object object) {
         TokenAccessor accessor = Installed.accessor;
         return accessor == null || object == null ? null : accessor.valueOf(object);
     }
 
-    /** Where the door is kept. */
+    /** Holds the installed accessor. */
     final class Installed {
         private static volatile @Nullable TokenAccessor accessor;
 

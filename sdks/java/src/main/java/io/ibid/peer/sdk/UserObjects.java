@@ -26,14 +26,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records and beans of an application as plain objects, and back. Jackson does it, because applications know its
- * rules and its annotations, and its classes are loaded only when a caller uses this.
+ * Converts an application's records and beans to plain objects, and back. It uses Jackson, whose rules and annotations
+ * applications know. Jackson's classes are loaded only on first use.
  */
 public final class UserObjects {
 
     private UserObjects() {}
 
-    /** Jackson's mapper, made when it is first needed. */
+    /** Holds Jackson's mapper, which is created on first use. */
     private static final class Mapper {
         static final ObjectMapper INSTANCE = JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -48,9 +48,9 @@ public final class UserObjects {
     }
 
     /**
-     * The Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin module is
-     * not enough: it changes the names of stored fields, which must not happen because some framework has brought it
-     * along.
+     * Returns the Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin
+     * module is not used: it changes the names of stored fields, which must not happen just because a framework has put
+     * it on the class path.
      */
     private static List<Module> kotlinSupport() {
         try {
@@ -66,8 +66,8 @@ public final class UserObjects {
     }
 
     /**
-     * The remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all other
-     * failures.
+     * Returns the remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all
+     * other failures.
      */
     private static String kotlinRemedy(IllegalArgumentException e) {
         boolean isKotlinClass = e.getCause() instanceof InvalidDefinitionException invalid
@@ -80,11 +80,12 @@ public final class UserObjects {
     }
 
     /**
-     * Lets values, tokens and numbers of the API be what they are, wherever an object of the application holds them.
+     * Passes the API's values, tokens and numbers through Jackson unchanged, wherever an application's object holds
+     * them.
      */
     private static final class OwnClasses extends BeanSerializerModifier {
         private static final long serialVersionUID = 1L;
-        /** By name: it is they who use this package. */
+        /** The classes are listed by name, because importing them would create a cycle. */
         private static final Set<String> NAMES = Set.of(
                 "io.ibid.DittoAttachment",
                 "io.ibid.DittoAttachmentToken",
@@ -120,9 +121,9 @@ public final class UserObjects {
     }
 
     /**
-     * The plain object of a record or bean.
+     * Converts a record or bean to a plain object.
      *
-     * @throws IbidException {@code query/arguments-invalid} naming the class when it has no properties or one that
+     * @throws IbidException {@code query/arguments-invalid}, naming the class, if it has no properties or one that
      *     cannot be read
      */
     public static @Nullable Object plain(Object object) {
@@ -138,9 +139,9 @@ public final class UserObjects {
     }
 
     /**
-     * An object of the class with what the plain object holds.
+     * Converts a plain object to an instance of the class.
      *
-     * @throws IbidException {@code validation/invalid} naming the class and the property when it does not fit
+     * @throws IbidException {@code validation/invalid}, naming the class and the property that does not fit
      */
     public static <T> @Nullable T as(@Nullable Object plain, Class<T> type) {
         try {
@@ -156,7 +157,7 @@ public final class UserObjects {
     private static String reason(IllegalArgumentException e) {
         return switch (e.getCause()) {
             case JsonMappingException mapping -> {
-                // Jackson's own advice is of no use to those who do not configure it.
+                // Removes Jackson's advice about its configuration, which the application cannot change.
                 String why = mapping.getOriginalMessage()
                         .replaceFirst(" \\(to avoid exception[^)]*\\)", "")
                         .replaceFirst(": add Module .*", "");

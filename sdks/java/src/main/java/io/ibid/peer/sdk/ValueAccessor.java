@@ -4,26 +4,26 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between a value and the API's class for it, which live in different packages. That class installs the door
- * when it is initialized, so that neither its constructor nor its content has to be public.
+ * Converts between a value and the API's class for it, which are in different packages. That class installs the
+ * accessor when it is initialized, so that neither its constructor nor its content has to be public.
  */
 public abstract class ValueAccessor {
     private static volatile @Nullable ValueAccessor installed;
 
     protected ValueAccessor() {}
 
-    /** Called once, by the class that the door opens. */
+    /** Called once, by {@code DittoCborSerializable}. */
     public static void install(ValueAccessor accessor) {
         installed = accessor;
     }
 
-    /** The value in an object of the API, null for any other object. */
+    /** Returns the value in an object of the API, or null for any other object. */
     static @Nullable Value contentOf(@Nullable Object object) {
         ValueAccessor accessor = installed;
         return accessor == null || object == null ? null : accessor.content(object);
     }
 
-    /** The API's object for a value; only after its class was initialized. */
+    /** Wraps a value in the API's class, which must have been initialized. */
     public static Object wrapped(Value value) {
         ValueAccessor accessor = installed;
         if (accessor == null) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks at something again and again for those who want to hear of its changes, as long as a caller does: one call of a
- * listener at a time, with the newest state only, on threads of the stages. Thread-safe.
+ * Polls states, and reports their changes to listeners. Each listener is called by one callback thread at a time, and
+ * receives only the newest state. Thread-safe.
  */
 public final class Watches implements AutoCloseable {
     private static final Logger LOG = Logs.of("io.ibid.observers");
@@ -37,17 +37,17 @@ public final class Watches implements AutoCloseable {
         ticks.allowCoreThreadTimeOut(true);
     }
 
-    /** Hears of a new state. */
+    /** Receives a changed state. */
     public interface Listener<T> {
         void changed(T state) throws Exception;
     }
 
-    /** Something that can be ended. Idempotent. */
+    /** Cancels a watch. Idempotent. */
     public interface Handle {
         void cancel();
     }
 
-    /** Calls the listener with the state soon, and whenever it is another one. */
+    /** Calls the listener with the state soon, and again whenever it changes. */
     public <T> Handle watch(long everyMs, Supplier<? extends T> state, Listener<? super T> listener) {
         return start(everyMs, new Watch<T>(state, listener, () -> true));
     }
@@ -66,8 +66,8 @@ public final class Watches implements AutoCloseable {
     }
 
     /**
-     * The states as a reactive stream; each subscriber is given the newest one when it has asked for one and it is new
-     * to him.
+     * Publishes the states as a reactive stream. A subscriber receives the newest state when it has requested one and
+     * the state has changed.
      */
     public <T> Flow.Publisher<T> publisher(long everyMs, Supplier<? extends T> state) {
         return new Publishers().of(everyMs, state);
@@ -108,7 +108,7 @@ public final class Watches implements AutoCloseable {
         }
     }
 
-    /** Ends all of them; streams complete. */
+    /** Cancels all watches, and completes their streams. */
     @Override
     public void close() {
         closed = true;
@@ -122,7 +122,7 @@ public final class Watches implements AutoCloseable {
         ticks.shutdownNow();
     }
 
-    /** How a timer is stopped. */
+    /** Cancels a scheduled poll. */
     private interface Timer {
         boolean cancel(boolean interrupts);
     }
@@ -150,8 +150,8 @@ public final class Watches implements AutoCloseable {
         }
 
         /**
-         * A look that races with the database's close may fail. On Android, the handler of uncaught exceptions would
-         * end the app for that.
+         * Polls the state. A poll that races with the database's close may fail, and on Android an uncaught exception
+         * would end the app.
          */
         private @Nullable T stateUnlessCancelled() {
             try {

@@ -1,6 +1,6 @@
 /**
- * What the classes of the public API share and applications should not see: plain Java objects as values, the way from
- * a value to the API's own classes, and the threads that finish its stages. Imports nothing of the API.
+ * Internal helpers of the public API: conversions between plain Java objects and values, accessors for the API's value
+ * classes, and the threads that complete its stages. This package imports nothing of the API.
  */
 @NullMarked
 package io.ibid.peer.sdk;
