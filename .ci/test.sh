@@ -6,28 +6,29 @@
 # The parts of --long: a name, a pattern for the path of a test's source, and a description. A test belongs to the first part that
 # matches, and the last part matches all.
 long_parts='
-web         ^web/                             the npm package in Chromium, Firefox and Node, and the Wasm against the JVM
+web         ^hosts/wasm/                      the npm package in Chromium, Firefox and Node, and the Wasm against the JVM
 storms      /FreshStormsTest                  5,000 simulated storms from a random seed, which is printed
 seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
 fuzz        JazzerTest                        Jazzer on the parsers that face the network, 30 s each
-simulation  ^simulation/                      meshes of 1,000 peers, failovers and scenarios in the simulator
+simulation  ^dev/simulation/                  meshes of 1,000 peers, failovers and scenarios in the simulator
 oracles     /(Mutation)?OracleTest            generated SELECTs and mutations against their oracles
-queries     ^core/.*/(query|live)/            generated joins, observers and hostile statements
-core        ^core/                            damaged stored formats, and models of the store
+queries     ^engine/.*/(query|live)/          generated joins, observers and hostile statements
+core        ^engine/                          damaged stored formats, and models of the store
 stack       /RealStackTest                    two real peers against plain maps
 sweep       /FileSweepTest                    each file of a device damaged in turn, on both stores and with a key
-disk        ^peer/.*/(folder|journal)/        both stores under kills, power cuts and conversions
-peer        ^peer/                            the SDK with small heaps, on JDK 17 and in meshes of 50
-bench       ^bench/|BenchmarksTest            the benchmarks at small sizes
-cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
+disk        ^sdks/java-rocksdb/|/journal/     both stores under kills, power cuts and conversions
+peer        ^hosts/jvm/|^sdks/java/           the SDK with small heaps, on JDK 17 and in meshes of 50
+rocksdb     ^$                                the ordinary tests of the JVM host and the Java SDK again, on RocksDB
+bench       ^dev/bench/|BenchmarksTest        the benchmarks at small sizes
+cluster     /cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
 shop        /ShopDayTest                      a day of two shops on real processes
 kills       KillTest|FaultsTest               kills and other faults of real processes
-processes   ^acceptance/.*/processes/         large changes, full disks and damaged folders
-console     ^acceptance/.*/console/           the console in a browser, also with a million documents
-android     ^(examples/)?android              the Android example under Robolectric, and built by Gradle and R8
-radio       ^bluez/                           Bluetooth LE on real BlueZ, in a virtual machine
-archives    ^distribution/                    the archives and the libraries of a fresh clone
+processes   /acceptance/processes/            large changes, full disks and damaged folders
+console     /acceptance/console/              the console in a browser, also with a million documents
+android     android                           the Android example under Robolectric, and built by Gradle and R8
+radio       ^hosts/bluez/                     Bluetooth LE on real BlueZ, in a virtual machine
+archives    ^dev/distribution/                the archives and the libraries of a fresh clone
 rest        .                                 the server, Keycloak, commands and examples'
 
 # Reads paths, and prints those of the part $1.
@@ -38,7 +39,15 @@ in_part() {
     part[1] == wanted'
 }
 
-test_sources() { (cd "$root" && find ./*/src/test examples/*/src/test \( -name '*.java' -o -name '*.kt' \) 2>/dev/null | sed 's|^\./||' | sort); }
+# Prints the sources of all tests, or of those in the folders or files that the arguments name.
+test_sources() {
+  local source within
+  (cd "$root" && find ./*/src/test ./*/*/src/test \( -name '*.java' -o -name '*.kt' \) 2>/dev/null) | sed 's|^\./||' | sort | while read -r source; do
+    for within in "${@:-$source}"; do
+      case $source/ in "$within"/*) echo "$source" && break ;; esac
+    done
+  done
+}
 
 # Reads paths, and prints those of the files that contain the pattern $1.
 containing() { (cd "$root" && xargs grep -l -E "$1" /dev/null); }
@@ -50,36 +59,45 @@ scaled_sources() {
   test_sources | containing "\"ibid\\.long\"${readers:+|[^A-Za-z]($readers)[.(]}"
 }
 
-# Modules that only compute run at a lower priority. They fill the time in which the others wait, and delay no timer.
-computing='^(core|simulation)/'
-
-# Most modules compile one after the other, so the core's tests run beside them. The core is complete when Maven turns to lite.
+# Most modules compile one after the other, so the core's tests run beside them. The core is complete when Maven turns to the runtime.
 start_core_tests() {
   local build=$1
-  while kill -0 "$build" 2>/dev/null && ! grep -q -s '@ ibid-lite ' "$work/build.log"; do
-    show "building … $((SECONDS - started)) s"
+  while kill -0 "$build" 2>/dev/null && ! grep -q -s '@ ibid-runtime ' "$work/build.log"; do
+    show_progress
     sleep 0.5
   done
   kill -0 "$build" 2>/dev/null || await_mavens
-  [ -n "$broken" ] || start_tests core default-test 10 -pl core -am < <(test_sources | grep '^core/')
+  [ -n "$broken" ] || start_tests core default-test 10 -pl engine/core -am < <(test_sources engine/core)
 }
 
-# The steps "libraries" and "programs" take about the same time.
+# The core and the simulator only compute, so they get the niceness $1. They fill the time in which the others wait, and delay no timer.
+# The steps "devices" and "servers" take about the same time.
+start_suite() {
+  start_tests simulation default-test "$1" < <(test_sources dev/simulation)
+  start_tests devices default-test 0 < <(test_sources engine/runtime hosts sdks)
+  start_tests servers default-test 0 < <(test_sources server cli dev examples | grep -v '^dev/simulation/')
+}
+
 run_suite() {
-  local libraries='^(peer|server|cluster|kotlin-sdk|examples)/'
-  start_tests simulation default-test 10 < <(test_sources | grep '^simulation/')
-  start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
-  start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")
+  start_suite 10
   await_mavens core simulation
-  start_tests alone alone 0 < <(test_sources | grep '^acceptance/')
+  start_tests alone alone 0 < <(test_sources dev/acceptance)
   await_mavens
 }
 
-run_quick() {
-  local serving='^(server|cluster|transfer|bench)/'
-  start_tests simulation default-test 0 < <(test_sources | grep '^simulation/')
-  start_tests serving default-test 0 < <(test_sources | grep -E "$serving")
-  start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|$serving")
+# Runs the tests in the folder or file $1, of the modules $2.
+run_path() {
+  start_tests tests default-test 0 -pl "$2" -am < <(test_sources "$1")
+  await_mavens
+  start_tests alone alone 0 -pl "$2" -am < <(test_sources "$1" | grep '^dev/acceptance/')
+  await_mavens
+}
+
+# With ibid-peer on the class path, a new folder gets RocksDB as its store.
+run_on_rocksdb() {
+  local module=$root/sdks/java-rocksdb/target jars
+  jars=$(ls "$module"/ibid-peer-*.jar; tr ':' '\n' <"$module/classpath" | grep /rocksdbjni-)
+  start_tests rocksdb default-test 0 -Dibid.tags.excluded=long -Dmaven.test.additionalClasspath="${jars//$'\n'/,}" < <(test_sources hosts/jvm sdks/java)
   await_mavens
 }
 
@@ -91,9 +109,9 @@ run_part() {
   start_tests scaled default-test 0 <<<"$scaled"
   start_tests tagged default-test 0 "$only_long" <<<"$tagged"
   await_mavens
-  start_tests scaled-alone alone 0 < <(grep '^acceptance/' <<<"$scaled")
+  start_tests scaled-alone alone 0 < <(grep '^dev/acceptance/' <<<"$scaled")
   await_mavens
-  start_tests tagged-alone alone 0 "$only_long" < <(grep '^acceptance/' <<<"$tagged")
+  start_tests tagged-alone alone 0 "$only_long" < <(grep '^dev/acceptance/' <<<"$tagged")
   await_mavens
 }
 
@@ -137,10 +155,20 @@ await_mavens() {
       [ -t 2 ] || echo "step $step ended at $((SECONDS - started)) s, $(tests_so_far) tests so far" >&2
     done
     running=$left
-    [ -t 2 ] && show "testing … $(tests_so_far) tests so far, $((SECONDS - started)) s"
+    show_progress
     [ -z "$awaited" ] || sleep 0.5
   done
   clear_line
+}
+
+# Rewrites the line of progress on a terminal, and otherwise prints it every 30 seconds.
+show_progress() {
+  [ -t 2 ] || [ $((SECONDS - reported)) -ge "${IBID_TEST_PROGRESS_SECONDS:-30}" ] || return 0
+  local doing=testing line
+  case $running in *:build:*) doing="building $(sed -n 's/^\[INFO\] --- .* @ \(.*\) ---$/\1/p' "$work/build.log" | tail -n 1)" ;; esac
+  line="$doing … $(tests_so_far) tests so far, $((SECONDS - started)) s"
+  if [ -t 2 ]; then show "$line"; else echo "$line" >&2; fi
+  reported=$SECONDS
 }
 
 stop_mavens() {
@@ -158,7 +186,7 @@ tests_so_far() {
 # Turns Surefire's reports into lines with tabs:
 #   class SECONDS MODULE NAME TESTS FAILED SKIPPED, method SECONDS MODULE NAME, and failure NAME MESSAGE.
 read_reports() {
-  (cd "$root" && find ./*/"$reports" examples/*/"$reports" -name 'TEST-*.xml' -exec awk -v OFS='\t' '
+  (cd "$root" && find ./*/"$reports" ./*/*/"$reports" -name 'TEST-*.xml' -exec awk -v OFS='\t' '
     function attribute(name) { return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : "" }
     function seconds(  time) { time = attribute("time"); gsub(/,/, "", time); return time + 0 }
     FNR == 1 { module = FILENAME; sub(/^\.\//, "", module); sub(/\/target\/.*/, "", module) }
@@ -172,7 +200,7 @@ read_reports() {
 
 # Prints the $2 slowest results of the kind $1.
 slowest() {
-  awk -F '\t' -v kind="$1" '$1 == kind { printf "%7.1f s  %-12s %s\n", $2, $3, $4 }' "$work/results" | sort -r -n | sed -n "1,$2p"
+  awk -F '\t' -v kind="$1" '$1 == kind { printf "%7.1f s  %-22s %s\n", $2, $3, $4 }' "$work/results" | sort -r -n | sed -n "1,$2p"
 }
 
 print_module_times() {
@@ -180,7 +208,7 @@ print_module_times() {
   cat "$work/steps"
   echo "Modules, as the sum of their classes:"
   awk -F '\t' '$1 == "class" { time[$3] += $2; tests[$3] += $5 }
-    END { for (module in time) printf "%7.0f s  %-12s %d tests\n", time[module], module, tests[module] }' "$work/results" | sort -r -n
+    END { for (module in time) printf "%7.0f s  %-22s %d tests\n", time[module], module, tests[module] }' "$work/results" | sort -r -n
 }
 
 print_times() {
@@ -231,9 +259,11 @@ report() {
 
 print_test_help() {
   cat <<END
-Usage: ./ibid test [--quick] [--long [PART]]
+Usage: ./ibid test [PATH] [--quick] [--long [PART]]
 
 Runs everything that continuous integration runs: the formatter's check, Error Prone, and the tests of all modules.
+  PATH         builds and tests only a module, an SDK, a folder of them or one file, such as sdks/js or engine/core. It skips
+               the formatter's check
   --quick      runs the fast tests, in about 2 minutes on 2 cores. It skips the formatter's check, Error Prone, the examples,
                the archives, the module acceptance and the tests tagged slow
   --long       adds fuzzing, wide simulations, full counts and the tests tagged long, which takes hours
@@ -247,23 +277,45 @@ The last line counts the tests. The exit code is 0 when all passed and 1 otherwi
 END
 }
 
+# Sets path to the folder or file $1, relative to the root, and modules to the modules of its tests.
+choose_path() {
+  local absolute=
+  if [ -e "$1" ]; then
+    absolute=$(cd -P "$(dirname "$1")" && if [ -d "$(basename "$1")" ]; then cd -P "$(basename "$1")" && pwd; else echo "$PWD/${1##*/}"; fi)
+  elif [ -e "$root/$1" ]; then
+    absolute=$root/${1%/}
+  fi
+  path=${absolute#"$root"/}
+  # The tests of the npm package need the Wasm and a server, so a test of the Wasm host runs them.
+  case $path/ in sdks/js/*) path=hosts/wasm/src/test/java/io/ibid/web/NpmPackageTest.java ;; esac
+  modules=$(test_sources "${path:-none}" | sed 's|/src/test/.*||' | uniq | paste -s -d , -)
+  [ -n "$modules" ] || fail "there are no tests in $1; name a folder such as engine/core or sdks/java" 2
+}
+
 run_tests() {
-  local log=$home/test.log work=$home/test reports=target/surefire-reports started=$SECONDS
-  local options=() quick= long= part= running= broken=
+  local log=$home/test.log work=$home/test reports=target/surefire-reports started=$SECONDS reported=$SECONDS
+  local options=() quick= long= part= path= modules= running= broken=
   while [ $# -gt 0 ]; do
     case $1 in
       # Fast tests cost less than warming up their JVM, so each module gets only one.
-      --quick) options+=(-Dfast -Dibid.quick=true -Dibid.test.jvms=1) quick=1 reports=target/fast/surefire-reports ;;
+      --quick) options+=(-Dibid.quick=true -Dibid.test.jvms=1) quick=1 ;;
       --long)
         options+=(-Dibid.long=true) long=1
-        case ${2:--} in -*) ;; *) part=$2 && shift ;; esac
+        case ${2:--} in -* | */*) ;; *) part=$2 && shift ;; esac
         ;;
       -h | --help) print_test_help; return ;;
-      *) fail "unknown option for test: $1; see ./ibid test --help" 2 ;;
+      -*) fail "unknown option for test: $1; see ./ibid test --help" 2 ;;
+      *)
+        [ -z "$path" ] || fail "test takes one path, and $1 is the second" 2
+        choose_path "$1"
+        ;;
     esac
     shift
   done
   [ -z "$part" ] || cut -d ' ' -f 1 <<<"$long_parts" | grep -q -x -F "$part" || fail "--long has no part $part; see ./ibid test --help" 2
+  [ -z "$part" ] || [ -z "$path" ] || fail "test takes either a path or a part of --long" 2
+  # The fast build leaves out some modules, which a path may name.
+  if [ -n "$quick" ] && [ -z "$path" ]; then options+=(-Dfast) reports=target/fast/surefire-reports; fi
   if [ -n "$long" ] && [ "${part:-storms}" = storms ]; then
     local first_storm=$((RANDOM * 32768 + RANDOM))
     options+=(-Dibid.firstStorm=$first_storm)
@@ -272,19 +324,25 @@ run_tests() {
   find_maven
   take_lock test
   trap 'stop_mavens; clear_line; drop_lock; exit 130' INT TERM HUP
-  rm -rf "$work" "$root"/*/"$reports" "$root"/examples/*/"$reports"
+  rm -rf "$work" "$root"/*/"$reports" "$root"/*/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
-  start_maven build 0 -T2 -DskipTests verify
-  [ -n "$part" ] || start_core_tests $!
+  start_maven build 0 -T2 -DskipTests ${modules:+-pl "$modules" -am} verify
+  [ -n "$part$path" ] || start_core_tests $!
   await_mavens core
   if [ -n "$broken" ]; then
     stop_mavens
+  elif [ -n "$path" ]; then
+    run_path "$path" "$modules"
+  elif [ "$part" = rocksdb ]; then
+    run_on_rocksdb
   elif [ -n "$part" ]; then
     run_part "$part"
   elif [ -n "$quick" ]; then
-    run_quick
+    start_suite 0
+    await_mavens
   else
     run_suite
+    [ -z "$long" ] || run_on_rocksdb
   fi
   report
   local code=$?

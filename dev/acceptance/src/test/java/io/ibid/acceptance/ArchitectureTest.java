@@ -7,10 +7,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
+import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,36 +28,47 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which module and package may use which. {@code CoreArchitectureTest} and {@code PeerArchitectureTest} add the rules
- * that keep effects out of the core, and in their own packages.
+ * Which module and package may use which. {@code CoreArchitectureTest}, {@code RuntimeArchitectureTest} and {@code PeerArchitectureTest} add the rules
+ * that keep effects out of the engine, and in their own packages.
  */
 @Tag("slow")
 class ArchitectureTest {
-    private static final Path ROOT = Path.of("../..");
+    /**
+     * A module with main code.
+     *
+     * @param packages the prefix of its packages below {@code io.ibid}
+     * @param uses the folders of the modules that it may use, together with all that those may use
+     */
+    private record Module(String folder, String packages, List<String> uses) {
+        Module(String folder, String packages, String... uses) {
+            this(folder, packages, List.of(uses));
+        }
+    }
 
-    /** Each module with main code, and the modules that this code may use. */
-    private static final Map<String, String> MODULES = Map.ofEntries(
-            Map.entry("backport", ""),
-            Map.entry("core", ""),
-            Map.entry("lite", "core"),
-            Map.entry("peer", "lite core"),
-            Map.entry("bluez", "lite core"),
-            Map.entry("web", "lite core"),
-            Map.entry("kotlin", "lite"),
-            Map.entry("kotlin-sdk", "lite"),
-            Map.entry("android", "kotlin-sdk lite core"),
-            Map.entry("server", "peer lite core"),
-            Map.entry("cluster", "server peer lite core"),
-            Map.entry("transfer", "server peer lite core"),
-            Map.entry("simulation", "core"),
-            Map.entry("testbed", "peer lite core"),
-            Map.entry("testkit", ""),
-            Map.entry("bench", "simulation testbed cluster server peer lite core"),
-            Map.entry("cli", "bench simulation testbed transfer cluster server peer lite core"));
+    private static final List<Module> MODULES = List.of(
+            new Module("engine/core", "core"),
+            new Module("engine/runtime", "runtime", "engine/core"),
+            new Module("hosts/jvm", "peer", "engine/runtime"),
+            new Module("hosts/wasm", "web", "engine/runtime"),
+            new Module("hosts/bluez", "bluez", "sdks/java"), // its released driver implements the SDK's interface
+            new Module("sdks/java", "peer.sdk", "hosts/jvm"),
+            new Module("sdks/java-rocksdb", "peer.rocksdb", "sdks/java"),
+            new Module("sdks/kotlin", "kotlin", "sdks/java"),
+            new Module("sdks/kotlin-extensions", "kotlin", "sdks/java"),
+            new Module("sdks/android", "android", "sdks/kotlin"),
+            new Module("server/http", "server", "sdks/java-rocksdb"),
+            new Module("server/cluster", "cluster", "server/http"),
+            new Module("server/transfer", "transfer", "server/http"),
+            new Module("cli", "cli", "dev/bench", "server/transfer"),
+            new Module("dev/simulation", "simulation", "engine/runtime"),
+            new Module("dev/testbed", "testbed", "sdks/java-rocksdb"),
+            new Module("dev/bench", "bench", "dev/simulation", "dev/testbed", "server/cluster"),
+            new Module("dev/testkit", "testkit"),
+            new Module("dev/backport", "backport"));
 
     /** Ditto's API fixes the packages of its classes, so these modules hold packages that are named after others. */
     private static final Map<String, String> SHARED_PACKAGES =
-            Map.of("kotlin-sdk", "kotlin", "android", "android kotlin lite");
+            Map.of("sdks/kotlin-extensions", "sdks/kotlin", "sdks/android", "sdks/android sdks/kotlin sdks/java");
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
@@ -105,7 +118,7 @@ class ArchitectureTest {
                 Use use = new Use(
                         packageOf(type), packageOf(dependency.getTargetClass().getBaseComponentType()));
                 boolean listsBenchmarks = type.getName().equals(BENCHMARK_LIST)
-                        && moduleOf(use.to()).equals("bench");
+                        && moduleOf(use.to()).equals("dev/bench");
                 if (use.to().startsWith("io.ibid") && !use.to().equals(use.from()) && !listsBenchmarks) {
                     USES.putIfAbsent(use, dependency.getDescription());
                 }
@@ -120,11 +133,22 @@ class ArchitectureTest {
                 : type.getPackageName();
     }
 
+    /** Returns the folder of the module that has the longest prefix of the package. */
     private static String moduleOf(String name) {
-        if (SDK.contains(name) || part(name, 2).equals("peer")) {
-            return layerOf(name).equals("rocksdb") ? "peer" : "lite";
-        }
-        return part(name, 2);
+        String prefixed = (SDK.contains(name) ? "io.ibid.peer.sdk" : name) + ".";
+        return MODULES.stream()
+                .filter(module -> prefixed.startsWith("io.ibid." + module.packages() + "."))
+                .max(Comparator.comparing(module -> module.packages().length()))
+                .map(Module::folder)
+                .orElse(name);
+    }
+
+    private static boolean mayUse(String from, String to) {
+        return from.equals(to)
+                || MODULES.stream()
+                        .filter(module -> module.folder().equals(from))
+                        .flatMap(module -> module.uses().stream())
+                        .anyMatch(used -> mayUse(used, to));
     }
 
     private static String layerOf(String name) {
@@ -142,13 +166,12 @@ class ArchitectureTest {
 
     @Test
     void every_module_has_rules_and_holds_only_its_own_packages() throws IOException {
-        try (Stream<Path> folders = Files.list(ROOT)) {
-            assertThat(folders.filter(folder -> Files.isDirectory(folder.resolve("src/main/java"))
-                                    || Files.isDirectory(folder.resolve("src/main/kotlin")))
-                            .map(folder -> folder.getFileName().toString()))
-                    .containsExactlyInAnyOrderElementsOf(MODULES.keySet());
-        }
-        for (String module : MODULES.keySet()) {
+        List<String> folders = MODULES.stream().map(Module::folder).toList();
+        assertThat(Checkout.modules().stream()
+                        .map(Path::toString)
+                        .filter(module -> Files.isDirectory(sourceFolder(module))))
+                .containsExactlyInAnyOrderElementsOf(folders);
+        for (String module : folders) {
             for (Path source : sources(module)) {
                 String name = source.getParent()
                         .toString()
@@ -163,8 +186,7 @@ class ArchitectureTest {
     void a_module_uses_only_the_modules_below_it() {
         List<String> violations = new ArrayList<>();
         USES.forEach((use, place) -> {
-            String from = moduleOf(use.from());
-            if (!words(from + " " + MODULES.get(from)).contains(moduleOf(use.to()))) {
+            if (!mayUse(moduleOf(use.from()), moduleOf(use.to()))) {
                 violations.add(place);
             }
         });
@@ -174,7 +196,7 @@ class ArchitectureTest {
 
     /** Its classes are not on this class path, so the test reads its sources. */
     @ParameterizedTest
-    @ValueSource(strings = {"kotlin", "kotlin-sdk"})
+    @ValueSource(strings = {"sdks/kotlin", "sdks/kotlin-extensions"})
     void a_kotlin_module_uses_only_the_public_sdk(String module) throws IOException {
         for (Path source : sources(module)) {
             assertThat(Files.readString(source))
@@ -219,16 +241,18 @@ class ArchitectureTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "core",
-                "lite",
-                "peer",
-                "server",
-                "cluster",
-                "kotlin",
-                "kotlin-sdk",
-                "android",
-                "bluez",
-                "transfer"
+                "engine/core",
+                "engine/runtime",
+                "hosts/jvm",
+                "hosts/bluez",
+                "sdks/java",
+                "sdks/java-rocksdb",
+                "sdks/kotlin",
+                "sdks/kotlin-extensions",
+                "sdks/android",
+                "server/http",
+                "server/cluster",
+                "server/transfer"
             })
     void a_library_carries_no_test_gear(String module) throws IOException {
         for (Path source : sources(module)) {
@@ -237,7 +261,7 @@ class ArchitectureTest {
                     .isEmpty();
         }
         assertThat(Pattern.compile("(?s)<dependency>.*?</dependency>")
-                        .matcher(Files.readString(ROOT.resolve(module).resolve("pom.xml")))
+                        .matcher(Files.readString(Checkout.ROOT.resolve(module).resolve("pom.xml")))
                         .results()
                         .map(match -> match.group())
                         .filter(dependency -> !dependency.contains("<scope>test</scope>")))
@@ -245,10 +269,13 @@ class ArchitectureTest {
                 .noneMatch(TEST_ARTIFACT.asPredicate());
     }
 
+    private static Path sourceFolder(String module) {
+        Path kotlin = Checkout.ROOT.resolve(module).resolve("src/main/kotlin");
+        return Files.isDirectory(kotlin) ? kotlin : kotlin.resolveSibling("java");
+    }
+
     private static List<Path> sources(String module) throws IOException {
-        Path kotlin = ROOT.resolve(module).resolve("src/main/kotlin");
-        Path folder = Files.isDirectory(kotlin) ? kotlin : kotlin.resolveSibling("java");
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(sourceFolder(module))) {
             return files.filter(Files::isRegularFile).toList();
         }
     }

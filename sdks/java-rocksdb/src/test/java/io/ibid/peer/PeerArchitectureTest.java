@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ibid.DittoBlockingStore;
 import io.ibid.legacy.LegacyStore;
+import io.ibid.transports.DittoAdvertisementFrequency;
+import io.ibid.transports.DittoAdvertisementPower;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoRadio;
 import java.util.regex.Pattern;
@@ -26,9 +28,9 @@ class PeerArchitectureTest {
             "are sockets",
             type -> SOCKETS.matcher(type.getBaseComponentType().getName()).matches());
 
-    /** The one public interface that lower packages call. It depends on none of them. */
-    private static final DescribedPredicate<JavaClass> RADIO_SPI =
-            JavaClass.Predicates.belongToAnyOf(DittoRadio.class, DittoByteStream.class);
+    /** The public interface of radio drivers, which {@code peer.sdk} adapts. It depends on no lower package. */
+    private static final DescribedPredicate<JavaClass> RADIO_SPI = JavaClass.Predicates.belongToAnyOf(
+            DittoRadio.class, DittoByteStream.class, DittoAdvertisementPower.class, DittoAdvertisementFrequency.class);
 
     private static final JavaClasses IBID = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("/testkit/"))
@@ -72,7 +74,8 @@ class PeerArchitectureTest {
     void loggers_of_the_library_come_from_one_place() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.ibid", "io.ibid.core..", "io.ibid.peer..", "io.ibid.legacy..")
+                .resideInAnyPackage(
+                        "io.ibid", "io.ibid.core..", "io.ibid.runtime..", "io.ibid.peer..", "io.ibid.legacy..")
                 .and()
                 .haveNameNotMatching("io\\.ibid\\.(core\\.env\\.Logs|peer\\..*\\.(LogRouter|MdnsDiscovery))(\\$.*)?")
                 .should()

@@ -2,6 +2,7 @@ package io.ibid.acceptance.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ class SuiteScriptTest {
         #!/bin/sh
         case "$*" in
           --version) echo "Apache Maven 3.9.0"; exit ;;
-          *verify) [ ! -f unformatted ] || { echo "[ERROR] Some.java is not formatted"; exit 1; }; exit ;;
+          *verify) [ ! -f slow ] || { echo "[INFO] --- compiler:compile @ ibid-core ---"; sleep 3; }
+            [ ! -f unformatted ] || { echo "[ERROR] Some.java is not formatted"; exit 1; }; exit ;;
         esac
         tags=all
         for argument; do
@@ -37,15 +39,16 @@ class SuiteScriptTest {
 
     @BeforeEach
     void createCheckout() throws IOException {
-        for (String file : List.of("ibid", ".ci/test.sh", ".ci/programs", "distribution/src/archive/libexec/java.sh")) {
-            write(file, Files.readString(Path.of("..", file)));
+        for (String file :
+                List.of("ibid", ".ci/test.sh", ".ci/programs", "dev/distribution/src/archive/libexec/java.sh")) {
+            write(file, Files.readString(Checkout.ROOT.resolve(file)));
         }
         assertThat(write("bin/mvn", MAVEN).toFile().setExecutable(true)).isTrue();
-        write("core/src/test/java/Rounds.java", "Boolean.getBoolean(\"ibid" + ".long\")");
-        write("core/src/test/java/FuzzTest.java", "int rounds = Rounds.COUNT;");
-        write("core/src/test/java/PlainTest.java", "");
-        write("acceptance/src/test/java/processes/KillTest.java", "");
-        write("phones/src/test/kotlin/NewTest.kt", "");
+        write("engine/core/src/test/java/Rounds.java", "Boolean.getBoolean(\"ibid" + ".long\")");
+        write("engine/core/src/test/java/FuzzTest.java", "int rounds = Rounds.COUNT;");
+        write("engine/core/src/test/java/PlainTest.java", "");
+        write("dev/acceptance/src/test/java/processes/KillTest.java", "");
+        write("sdks/phones/src/test/kotlin/NewTest.kt", "");
     }
 
     @Test
@@ -71,7 +74,9 @@ class SuiteScriptTest {
                 .map(line -> line.strip().split(" ")[0])
                 .toList();
         for (String part : parts) {
-            test("--long", part);
+            if (!part.equals("rocksdb")) { // it repeats ordinary tests
+                test("--long", part);
+            }
         }
         assertThat(asked())
                 .containsExactlyInAnyOrder(
@@ -83,6 +88,25 @@ class SuiteScriptTest {
     }
 
     @Test
+    void a_path_runs_the_tests_of_one_module_or_file() throws Exception {
+        write("sdks/phones-extra/src/test/java/OtherTest.java", "");
+        test("sdks/phones/");
+        test(root.resolve("engine/core/src/test/java/PlainTest.java").toString());
+        assertThat(asked()).containsExactly("default-test all NewTest.java", "default-test all PlainTest.java");
+        assertThat(test("sdks/nothing").output()).startsWith("error: there are no tests in sdks/nothing;");
+    }
+
+    @Test
+    void a_build_reports_its_progress_without_a_terminal() throws Exception {
+        write("slow", "");
+        assertThat(command("engine/core")
+                        .with("IBID_TEST_PROGRESS_SECONDS", "1")
+                        .run()
+                        .output())
+                .containsPattern("building ibid-core . 0 tests so far, \\d+ s");
+    }
+
+    @Test
     void an_unknown_part_is_refused_and_the_storms_name_their_seed() throws Exception {
         assertThat(test("--long", "storm").output()).startsWith("error: --long has no part storm;");
         assertThat(test("--long", "storms").output()).containsPattern("storms start at seed \\d+");
@@ -90,7 +114,7 @@ class SuiteScriptTest {
 
     @Test
     void the_report_has_times_failures_missing_programs_and_at_last_the_count() throws Exception {
-        write("results/core/target/surefire-reports/TEST-PlainTest.xml", """
+        write("results/engine/core/target/surefire-reports/TEST-PlainTest.xml", """
             <testsuite name="PlainTest" time="1,002.5" tests="4" errors="0" skipped="1" failures="1">
               <testcase name="adds" classname="PlainTest" time="7.25">
                 <failure message="expected &lt;2&gt;" type="AssertionError">
@@ -98,7 +122,9 @@ class SuiteScriptTest {
         Command.Result result = test();
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.output()).contains("FAILED PlainTest.adds: expected <2>");
-        assertThat(result.output()).containsPattern("1002.5 s +core +PlainTest").endsWith("""
+        assertThat(result.output())
+                .containsPattern("1002.5 s +engine/core +PlainTest")
+                .endsWith("""
             Tests were skipped for lack of chromedriver. On Debian: sudo apt-get install chromium-driver
             2 passed, 1 failed, 1 skipped
             """);
@@ -114,10 +140,13 @@ class SuiteScriptTest {
     }
 
     private Command.Result test(String... arguments) throws IOException, InterruptedException {
+        return command(arguments).run();
+    }
+
+    private Command command(String... arguments) {
         return Command.of("bash", root.resolve("ibid"), "test")
                 .arguments((Object[]) arguments)
-                .with("PATH", root.resolve("bin") + ":" + System.getenv("PATH"))
-                .run();
+                .with("PATH", root.resolve("bin") + ":" + System.getenv("PATH"));
     }
 
     private List<String> asked() throws IOException {

@@ -1,4 +1,4 @@
-/** What the core may not use, as predicates for {@code CoreArchitectureTest}. */
+/** A class that breaks the rules of {@code CoreArchitectureTest}. */
 @NullMarked
 package io.ibid.core.architecture;
 

@@ -1,4 +1,4 @@
-package io.ibid.core.architecture;
+package io.ibid.testkit;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Types and calls that the core may not use. */
+/** Types and calls that the engine may not use. */
 public final class Forbidden {
     private static final Pattern EFFECTS = Pattern.compile("java\\.net\\..*"
             + "|java\\.nio\\.(file|channels)\\..*"
