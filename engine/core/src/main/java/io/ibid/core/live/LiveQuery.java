@@ -1,10 +1,12 @@
 package io.ibid.core.live;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Criterion;
 import io.ibid.core.query.LiveReading;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.LiveTerm;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -353,6 +356,73 @@ public final class LiveQuery {
                 : new LiveResult(Math.max(queries.examinedCommit(), since), kept.version(), kept.offset(), kept.end());
         if (delivery.offer()) {
             listener.changed(this);
+        }
+    }
+
+    /** Watches the only collection of a live query, or a collection whose documents the query cannot test. */
+    private record ObservedCollection(LiveQuery query) implements Watcher {
+
+        @Override
+        public @Nullable Typing typing() {
+            return query.select().isTestable() ? query.select().typing() : null;
+        }
+
+        @Override
+        public @Nullable List<Criterion> criteria() {
+            return query.select().criteria();
+        }
+
+        @Override
+        public void examine(long commit, long stamp, DocumentId id, @Nullable Row before, @Nullable Row after) {
+            query.examine(commit, stamp, id, before, after);
+        }
+
+        @Override
+        public void skip(long commit) {
+            query.skip(commit);
+        }
+    }
+
+    /** Watches one collection for a live query that joins it with others. */
+    private static final class JoinedCollection implements Watcher {
+        private final LiveQuery join;
+        private final LiveTerm term;
+        private final Predicate<Row> test;
+
+        JoinedCollection(LiveQuery join, LiveTerm term) {
+            this.join = join;
+            this.term = term;
+            this.test = term.test();
+        }
+
+        @Override
+        public Typing typing() {
+            return term.typing();
+        }
+
+        @Override
+        public @Nullable List<Criterion> criteria() {
+            return term.criteria();
+        }
+
+        @Override
+        public void examine(long commit, long stamp, DocumentId id, @Nullable Row before, @Nullable Row after) {
+            if (counts(after) || counts(before)) {
+                join.skip(commit);
+            }
+        }
+
+        private boolean counts(@Nullable Row row) {
+            try {
+                return row != null && test.test(row);
+            } catch (IbidException failure) { // running the query will tell what is wrong
+                return true;
+            }
+        }
+
+        @Override
+        public void skip(long commit) {
+            join.skip(commit);
         }
     }
 }

@@ -4,10 +4,13 @@ import static io.ibid.core.error.ErrorCode.QUERY_PARAMETER;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 import static io.ibid.core.error.ErrorCode.STORE_TRANSACTION_READ_ONLY;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.DocumentAccess;
 import io.ibid.core.query.data.RestrictedSource;
 import io.ibid.core.query.data.RestrictedTarget;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.execution.Adviser;
@@ -31,6 +34,8 @@ import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -348,7 +353,7 @@ public final class Statement {
      * @throws QueryException {@code query/parameter}
      */
     void requireArguments(Value.Struct arguments) {
-        ArgumentSize.require(arguments);
+        requireSizeWithinLimit(arguments);
         for (int i = 0; i < parameters.length; i++) {
             if (arguments.get(parameters[i]) instanceof Value.Missing) {
                 throw QueryException.at(
@@ -389,6 +394,20 @@ public final class Statement {
         if (kind != StatementKind.SELECT) {
             throw QueryException.at(
                     QUERY_UNSUPPORTED, kind.text() + " cannot be observed; an observer needs a SELECT", text, 0);
+        }
+    }
+
+    /** @throws IbidException {@code query/arguments-invalid} naming the limit */
+    private static void requireSizeWithinLimit(Value.Struct arguments) {
+        // Most arguments stay below the limit even at three bytes per char, so only the others are measured exactly.
+        if (3 * Sizes.of(arguments) > QueryThreshold.ARGUMENT_BYTES.value()) {
+            long bytes = Cbor.length(arguments);
+            if (QueryThreshold.ARGUMENT_BYTES.isExceededBy(bytes)) {
+                throw new IbidException(
+                        ErrorCode.QUERY_ARGUMENTS_INVALID,
+                        "The arguments are " + bytes + " bytes long; the limit is "
+                                + QueryThreshold.ARGUMENT_BYTES.intValue() + " bytes per statement");
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.ibid.core.query.expression;
 
+import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Navigation;
@@ -261,5 +263,41 @@ public final class Compiler {
             Row row = scope.rows[term];
             return row == null ? Value.MISSING : Navigation.follow(row.id(), path, 1);
         };
+    }
+
+    /**
+     * A field without an alias in a join. Documents have no schema, so only the current rows show which term has the field.
+     */
+    private static final class UnqualifiedField implements Evaluator {
+        private final Path head;
+        private final Path path;
+        private final int terms;
+        private final int at;
+        private final String text;
+
+        UnqualifiedField(Expression.Unqualified field, String text) {
+            path = field.path();
+            head = Path.of(path.key(0));
+            terms = field.terms();
+            at = field.at();
+            this.text = text;
+        }
+
+        @Override
+        public Value evaluate(Scope scope) {
+            Value found = Value.MISSING;
+            for (int i = 0; i < terms; i++) {
+                Row row = scope.rows[i];
+                Value value = row == null ? Value.MISSING : row.field(head);
+                if (value instanceof Value.Missing) {
+                    continue;
+                }
+                if (!(found instanceof Value.Missing)) {
+                    throw QueryException.at(QUERY_EVALUATION, "Ambiguous reference to field: " + path.key(0), text, at);
+                }
+                found = value;
+            }
+            return Navigation.follow(found, path, 1);
+        }
     }
 }

@@ -53,7 +53,7 @@ public final class Functions {
         functions.addAll(ObjectFunctions.all());
         functions.addAll(DateFunctions.all());
         functions.addAll(DurationFunctions.all());
-        functions.addAll(RequestFunctions.all());
+        functions.add(new Function("request_info", 0, 0, true, false, (arguments, in) -> in.request()));
         SortedMap<String, Function> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (Function function : functions) {
             if (byName.put(function.name(), function) != null) {
