@@ -43,7 +43,7 @@ public final class Differ {
                 : new Comparison(old, rows, start, end).difference();
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether nothing has to be looked into
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     private static boolean isSame(ResultRow a, ResultRow b) {
         if (a == b) {
             return true;

@@ -219,7 +219,7 @@ public final class LiveQuery {
                 case KEPT -> updateWindow(id, entry(id, after));
                 case QUEUED, PARKED -> {}
             }
-        } catch (IbidException failure) { // running the query will tell what is wrong
+        } catch (IbidException failure) { // running the query will report the error
             stopCaching();
             markAffected();
         }
@@ -415,7 +415,7 @@ public final class LiveQuery {
         private boolean counts(@Nullable Row row) {
             try {
                 return row != null && test.test(row);
-            } catch (IbidException failure) { // running the query will tell what is wrong
+            } catch (IbidException failure) { // running the query will report the error
                 return true;
             }
         }

@@ -96,7 +96,7 @@ final class Window {
                 }
             }
         }
-        window.version(); // where it keeps nobody waiting
+        window.version(); // builds the tree here, off the loop
         return window;
     }
 

@@ -24,7 +24,7 @@ record ObservedArguments(Statement statement, Value.Struct arguments) {
         Evaluator evaluator = compiler.compile(expression);
         try {
             return evaluator.evaluate(new Scope(compiler.layout(1), of(compiler), new FilterLimits()));
-        } catch (IbidException failure) { // nothing can be said of the condition then
+        } catch (IbidException failure) { // the condition cannot be analysed
             return null;
         }
     }

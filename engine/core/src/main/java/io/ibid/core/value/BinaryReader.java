@@ -124,7 +124,7 @@ final class BinaryReader {
             return Value.Array.EMPTY;
         }
         int entries = at;
-        Value[] elements = new Value[count]; // no longer than the table before it
+        Value[] elements = new Value[count]; // bounded by the table's length
         for (int i = 0; i < count; i++) {
             elements[i] = value(entryEnd(entries, table, width, i, limit), depth);
         }

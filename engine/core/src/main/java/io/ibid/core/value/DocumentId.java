@@ -158,7 +158,7 @@ public final class DocumentId implements Comparable<DocumentId> {
     public byte[] bytes() {
         byte[] canonical = bytes;
         if (canonical == null) {
-            canonical = Cbor.encode(value); // twice in a race, which is harmless
+            canonical = Cbor.encode(value); // a race may compute it twice, which is harmless
             bytes = canonical;
         }
         return canonical;

@@ -20,7 +20,7 @@ final class OrderedNumber {
 
     /** Returns whether both an integer and a float can hold the number, which needs at most 53 significant bits. */
     static boolean isShared(long number) {
-        long magnitude = Math.abs(number); // the smallest long stays as it is, and is one bit
+        long magnitude = Math.abs(number); // Long.MIN_VALUE is unchanged, and has one bit set
         return number == 0 || 64 - Long.numberOfLeadingZeros(magnitude) - Long.numberOfTrailingZeros(magnitude) <= 53;
     }
 

@@ -65,7 +65,7 @@ public record Path(List<String> keys) implements Comparable<Path> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // the same keys need no look
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     public int compareTo(Path other) {
         if (keys == other.keys) {
             return 0;

@@ -16,7 +16,7 @@ public final class Sha256 {
     public static MessageDigest digest() {
         try {
             return (MessageDigest) UNUSED.clone();
-        } catch (CloneNotSupportedException e) { // a provider is free not to support it
+        } catch (CloneNotSupportedException e) { // a provider need not support cloning
             return find();
         }
     }

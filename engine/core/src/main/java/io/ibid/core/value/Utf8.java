@@ -32,7 +32,7 @@ final class Utf8 {
     }
 
     /** Decodes a range that lies within the array. */
-    @SuppressWarnings("deprecation") // the only constructor that copies the bytes and asks nothing
+    @SuppressWarnings("deprecation") // the only constructor that copies bytes without decoding them
     static String decode(byte[] bytes, int offset, int length) {
         if (isAscii(bytes, offset, length)) {
             return new String(bytes, 0, offset, length);

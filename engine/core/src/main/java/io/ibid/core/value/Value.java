@@ -232,7 +232,7 @@ public sealed interface Value {
                     sort();
                 }
                 if (size == names.length && size > 0) {
-                    handedOver = true; // a builder of just the right size, as decoders make them, copies nothing
+                    handedOver = true; // avoids a copy when the builder is exactly full, as a decoder's is
                     return new Struct(names, values);
                 }
                 return size == 0 ? EMPTY : new Struct(Arrays.copyOf(names, size), Arrays.copyOf(values, size));

@@ -208,7 +208,7 @@ public final class AccessChooser {
         FieldUse use = required.use();
         for (int number : uncovered(spans.covered())) {
             if (!use.isCoveredBy(index)) {
-                break; // it stays so
+                break; // further fields cannot make the index cover them
             }
             use = use.and(access.conditions().get(number).use());
         }

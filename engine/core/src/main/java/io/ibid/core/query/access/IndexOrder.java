@@ -86,7 +86,7 @@ enum IndexOrder {
                 }
                 order = direction;
                 if (key.path().equals(Term.ID)) {
-                    return new SortedPrefix(order, wanted.size()); // no two documents share it
+                    return new SortedPrefix(order, wanted.size()); // ids are unique
                 }
                 settled.add(key.path());
                 at++;

@@ -247,7 +247,7 @@ final class CallCompiler {
         private @Nullable P compiled(Scope scope, String expression, String flags) {
             boolean cached = cache >= 0 && cache < scope.caches.length;
             if (cached && scope.caches[cache] instanceof Cached last && last.isFor(expression, flags)) {
-                @SuppressWarnings("unchecked") // only this place writes into its slot
+                @SuppressWarnings("unchecked") // no other code writes to this slot
                 P pattern = (P) last.pattern;
                 return pattern;
             }

@@ -135,7 +135,7 @@ final class DateFunctions {
             return refused("date_range", start == null ? arguments[0] : arguments[1], in);
         }
         if (Truth.isMissing(result("date_range", start.time(), start.text(), arguments, 4, in))) {
-            return Value.MISSING; // also where no date comes of it
+            return Value.MISSING; // also if the result is not a valid date
         }
         List<Value> dates = new ArrayList<>();
         // Each date is computed from the start, so that the 31st comes back after a short month.
