@@ -25,6 +25,8 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
+    <!-- TeaVM's class files name these annotations, and the compiler warns when they are absent. -->
+    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm}</version></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso</artifactId><version>${teavm}</version></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-core</artifactId><version>${teavm}</version></dependency>

@@ -9,7 +9,9 @@ import io.ibid.DittoTransportCondition;
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.radio.Cabin.Tablet;
 import io.ibid.peer.platform.Host;
+import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.radio.Radio;
 import io.ibid.testbed.radio.SimulatedAdapter;
 import io.ibid.testbed.radio.SimulatedAir;
 import io.ibid.testkit.Wait;
@@ -203,8 +205,8 @@ final class RadioSyncTest {
             Iterator<SimulatedAdapter> next = adapters.iterator();
             Host.install(new Host() {
                 @Override
-                public DittoRadio.Driver wifiAware() {
-                    return next.next();
+                public Radio.Driver wifiAware() {
+                    return PublicRadio.adapt(next.next());
                 }
             });
             Tablet one = cabin.tablet("one", 0).start();
