@@ -1,6 +1,6 @@
 package io.ibid;
 
-import io.ibid.peer.runtime.attachment.FetchTask;
+import io.ibid.runtime.attachment.AttachmentFetch;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -10,10 +10,10 @@ import java.io.IOException;
  */
 public final class DittoAttachmentFetcher implements Closeable {
     private final DittoAttachmentToken token;
-    private final FetchTask task;
+    private final AttachmentFetch task;
     private final Runnable onStop;
 
-    DittoAttachmentFetcher(DittoAttachmentToken token, FetchTask task, Runnable onStop) {
+    DittoAttachmentFetcher(DittoAttachmentToken token, AttachmentFetch task, Runnable onStop) {
         this.token = token;
         this.task = task;
         this.onStop = onStop;

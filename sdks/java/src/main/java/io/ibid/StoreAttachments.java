@@ -5,9 +5,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
-import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.PinnedBlob;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
@@ -101,7 +102,7 @@ final class StoreAttachments {
     CompletableFuture<DittoAttachmentFetchResult> fetch(
             DittoAttachmentToken token, @Nullable DittoAttachmentFetchProgressHandler progress) {
         CompletableFuture<DittoAttachmentFetchResult> stage = new CompletableFuture<>();
-        FetchTask.Observer observer = new FetchTask.Observer() {
+        AttachmentFetch.Observer observer = new AttachmentFetch.Observer() {
             @Override
             public void progress(long bytes, long length) throws Exception {
                 if (progress != null) {
@@ -110,8 +111,8 @@ final class StoreAttachments {
             }
 
             @Override
-            public void completed(HeldContent content) {
-                DittoAttachment attachment = new DittoAttachment(content, token);
+            public void completed(PinnedBlob blob) {
+                DittoAttachment attachment = new DittoAttachment(store.hold(blob), token);
                 if (!stage.complete(new DittoAttachmentFetchResult.Completed(attachment))) {
                     attachment.close();
                 }
@@ -150,15 +151,16 @@ final class StoreAttachments {
     DittoAttachmentFetcher fetch(DittoAttachmentToken token, DittoAttachmentFetchEventHandler handler)
             throws DittoException {
         Objects.requireNonNull(handler, "handler");
-        FetchTask.Observer observer = new FetchTask.Observer() {
+        AttachmentFetch.Observer observer = new AttachmentFetch.Observer() {
             @Override
             public void progress(long bytes, long length) throws Exception {
                 handler.onFetchEvent(new DittoAttachmentFetchEvent.Progress(bytes, length));
             }
 
             @Override
-            public void completed(HeldContent content) throws Exception {
-                handler.onFetchEvent(new DittoAttachmentFetchEvent.Completed(new DittoAttachment(content, token)));
+            public void completed(PinnedBlob blob) throws Exception {
+                handler.onFetchEvent(
+                        new DittoAttachmentFetchEvent.Completed(new DittoAttachment(store.hold(blob), token)));
             }
 
             @Override
@@ -174,10 +176,10 @@ final class StoreAttachments {
         return start(token, observer, () -> {});
     }
 
-    private DittoAttachmentFetcher start(DittoAttachmentToken token, FetchTask.Observer observer, Runnable onStop)
+    private DittoAttachmentFetcher start(DittoAttachmentToken token, AttachmentFetch.Observer observer, Runnable onStop)
             throws DittoException {
         try {
-            FetchTask task = store.fetch(token.id(), token.length(), observer);
+            AttachmentFetch task = store.fetch(token.id(), token.length(), observer);
             DittoAttachmentFetcher[] self = new DittoAttachmentFetcher[1];
             DittoAttachmentFetcher fetcher = new DittoAttachmentFetcher(token, task, () -> {
                 fetchers.remove(self[0]);

@@ -7,13 +7,16 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.device.CollectionSizes;
+import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.device.ProcessInfo;
 import io.ibid.runtime.device.SystemInfo;
 import io.ibid.runtime.diagnosis.SyncDiagnosis;
 import io.ibid.runtime.observer.Observers;
 import io.ibid.runtime.remote.ReachablePeers;
+import io.ibid.runtime.remote.RemoteQueryRunner;
 import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementRunner;
@@ -44,6 +47,8 @@ public final class Engine {
     private final SalvageRetry salvageRetry;
     private final Observers observers;
     private final Mesh mesh;
+    private final AttachmentDriver attachments;
+    private final LogUploads logUploads;
     private final SystemInfo systemInfo;
 
     /** Opens or creates the database in the host's storage, and blocks while it reads that. */
@@ -60,6 +65,8 @@ public final class Engine {
         this.salvageRetry = new SalvageRetry(database.damageWatch(), env.timers());
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
         this.mesh = new Mesh(database, loop);
+        this.attachments = new AttachmentDriver(database, loop, env.timers());
+        this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.systemInfo = registerSystemCollections(isServer);
     }
 
@@ -81,6 +88,11 @@ public final class Engine {
     /** Starts the background work. Loop only. */
     public void start() {
         database.indexing().resume();
+        database.remoteQueries()
+                .setHandler(new RemoteQueryRunner(runner, host::procedures, loop, host.observerExecutor()));
+        if (!host.config().sync().isServer()) {
+            logUploads.start();
+        }
     }
 
     /** Returns the core, whose methods name the threads that may use them. */
@@ -115,6 +127,14 @@ public final class Engine {
 
     public Observers observers() {
         return observers;
+    }
+
+    public AttachmentDriver attachments() {
+        return attachments;
+    }
+
+    public LogUploads logUploads() {
+        return logUploads;
     }
 
     public Mesh mesh() {
@@ -155,5 +175,6 @@ public final class Engine {
     public void stop() {
         database.indexing().stop();
         database.liveQueries().stop();
+        attachments.stop();
     }
 }

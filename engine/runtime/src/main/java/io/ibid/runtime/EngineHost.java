@@ -4,6 +4,7 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.statement.Caller;
@@ -11,6 +12,7 @@ import io.ibid.runtime.statement.StatementHost;
 import io.ibid.runtime.sync.SyncState;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies an {@link Engine} with everything that needs threads, files or sockets. The JVM, the Wasm module and the
@@ -33,6 +35,11 @@ public interface EngineHost extends StatementHost {
     /** Returns the rows of {@code system:logs}. */
     SystemCollection logs();
 
+    /** Returns the log that a server may request, or null while the host keeps none. */
+    default LogUploads.@Nullable Archive logArchive() {
+        return null;
+    }
+
     /** Returns the functions of EXECUTE FUNCTION. They may block, so the engine calls them off the loop. */
     Procedures procedures(Caller caller);
 
@@ -46,7 +53,10 @@ public interface EngineHost extends StatementHost {
         return Map.of();
     }
 
-    /** Returns the executor that evaluates the query of one new observer, and calls its listener. */
+    /**
+     * Returns the executor that evaluates the query of one new observer, and calls its listener. Remote queries run on
+     * one too. On a host with threads, a slow task must delay no other.
+     */
     default Executor observerExecutor() {
         return loop();
     }

@@ -18,12 +18,12 @@ import io.ibid.runtime.Engine;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
-import io.ibid.web.device.DeviceCalls;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.device.HostMachine;
 import io.ibid.web.device.ServerOnlySync;
@@ -97,7 +97,7 @@ public final class WasmHost implements EngineHost {
                     folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
             this.sync = new SyncCalls(loop, network, database, signer, server);
             sync.register(calls);
-            new DeviceCalls(engine, log).register(calls);
+            log.register(calls);
             loop.onFailure(engine::onTaskFailed);
             loop.execute(engine::start);
         } catch (DamagedFileException damage) {
@@ -168,6 +168,11 @@ public final class WasmHost implements EngineHost {
     }
 
     @Override
+    public LogUploads.Archive logArchive() {
+        return out -> out.write(log.archive());
+    }
+
+    @Override
     public Procedures procedures(Caller caller) {
         return metadata -> {
             throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "The JavaScript SDK makes no support bundles");
@@ -209,6 +214,5 @@ public final class WasmHost implements EngineHost {
             }
         });
         engine.stop();
-        engine.database().attachments().close(new IbidException(ErrorCode.STORE_CLOSED, "The database is closed"));
     }
 }

@@ -6,9 +6,10 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.io.InputStream;
@@ -56,7 +57,7 @@ class AttachmentPriorityTest {
             });
             insert(has, "video", "image", AttachmentToken.of(video.id(), video.length(), Value.Struct.EMPTY));
             CompletableFuture<Boolean> completed = new CompletableFuture<>();
-            FetchTask fetch = wants.attachments().fetch(video.id(), video.length(), new Told(completed));
+            AttachmentFetch fetch = wants.attachments().fetch(video.id(), video.length(), new Told(completed));
             List<Long> latenciesMs = new ArrayList<>();
             for (long n = 1; !completed.isDone(); n++) {
                 long sentNs = System.nanoTime();
@@ -118,14 +119,14 @@ class AttachmentPriorityTest {
         };
     }
 
-    private record Told(CompletableFuture<Boolean> completed) implements FetchTask.Observer {
+    private record Told(CompletableFuture<Boolean> completed) implements AttachmentFetch.Observer {
         @Override
         public void progress(long bytes, long length) {
             assertThat(bytes).isLessThanOrEqualTo(length);
         }
 
         @Override
-        public void completed(HeldContent content) {
+        public void completed(PinnedBlob content) {
             content.close();
             completed.complete(true);
         }

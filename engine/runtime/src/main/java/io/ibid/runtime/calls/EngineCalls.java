@@ -12,6 +12,8 @@ public final class EngineCalls {
         this.store = new StoreCalls(engine, failover);
         store.register(calls);
         new SubscriptionCalls(engine).register(calls);
+        new AttachmentCalls(engine).register(calls);
+        new UploadCalls(engine).register(calls);
         new PresenceCalls(engine).register(calls);
         new ConnectionRequests(engine).register(calls);
         new SmallPeerInfoCalls(engine.database()).register(calls);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Whether and how a device with these parameters runs a remote query, and what it responds. */
-public record RemoteQueryRules(ParameterValues values) {
+record RemoteQueryRules(ParameterValues values) {
     private static final Logger LOG = Logs.of(RemoteQueryRules.class);
 
     /** The response of a device that runs no remote queries; null if it runs them. */

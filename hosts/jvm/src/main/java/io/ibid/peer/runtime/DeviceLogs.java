@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.runtime.Engine;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -8,10 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class DeviceLogs {
     private final OpenDatabase database;
+    private final Engine engine;
     private final boolean isServer;
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
-    DeviceLogs(OpenDatabase database, boolean isServer) {
+    DeviceLogs(OpenDatabase database, Engine engine, boolean isServer) {
+        this.engine = engine;
         this.database = database;
         this.isServer = isServer;
     }
@@ -24,7 +27,7 @@ final class DeviceLogs {
         if (isServer) {
             LogArchives.fetch(database);
         } else {
-            LogRequests.answer(database);
+            engine.loop().execute(engine.logUploads()::check);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.ibid.core.env.Links;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.peer.logging.LogCollection;
+import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -14,11 +15,13 @@ import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.runtime.EngineHost;
+import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies an engine with the threads, files and sockets of the JVM. */
 final class JvmHost implements EngineHost {
@@ -83,6 +86,11 @@ final class JvmHost implements EngineHost {
     @Override
     public SystemCollection logs() {
         return new LogCollection();
+    }
+
+    @Override
+    public LogUploads.@Nullable Archive logArchive() {
+        return LogRouter.INSTANCE.isKept() ? LogRouter.INSTANCE::export : null;
     }
 
     @Override

@@ -5,8 +5,8 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.FetchTask;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Fetches to a server the logs ({@link LogRequests}) and support bundles that it has requested, since a device may be
+ * Fetches to a server the logs ({@link io.ibid.runtime.device.LogUploads}) and support bundles that it has requested, since a device may be
  * offline again when a reader asks for them. One thread.
  */
 final class LogArchives {
@@ -29,7 +29,7 @@ final class LogArchives {
                     + " WHERE log_requests.device_logs.logs IS NOT MISSING OR support_bundle IS NOT MISSING";
 
     private final OpenDatabase database;
-    private final Map<AttachmentId, FetchTask> fetches = new HashMap<>();
+    private final Map<AttachmentId, AttachmentFetch> fetches = new HashMap<>();
 
     private LogArchives(OpenDatabase database) {
         this.database = database;
@@ -64,12 +64,12 @@ final class LogArchives {
         });
     }
 
-    private record Outcome(OpenDatabase database, AttachmentId id) implements FetchTask.Observer {
+    private record Outcome(OpenDatabase database, AttachmentId id) implements AttachmentFetch.Observer {
         @Override
         public void progress(long bytes, long length) {}
 
         @Override
-        public void completed(HeldContent content) {
+        public void completed(PinnedBlob content) {
             content.close();
             LOG.debug("Received the log or support bundle of a device as attachment {}", id);
         }

@@ -30,7 +30,6 @@ import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.folder.ReserveFile;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
-import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
 import io.ibid.peer.runtime.statement.Administration;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.peer.runtime.statement.Committed;
@@ -93,7 +92,6 @@ public final class OpenDatabase implements AutoCloseable {
 
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
-    private final RemoteQueryExecutor remoteQueryExecutor;
     private final InFlight calls = new InFlight();
     private final CommitWatch commits = new CommitWatch(this::publishedCommit);
 
@@ -154,7 +152,7 @@ public final class OpenDatabase implements AutoCloseable {
         } else {
             threads.timers().followPowerProfile(() -> parameters().isInBackground());
         }
-        DeviceLogs logs = new DeviceLogs(this, options.server());
+        DeviceLogs logs = new DeviceLogs(this, engine, options.server());
         this.sync = new SyncControl(
                 database, loop, transport, engine.gate(), lanSetup(options, directory), this::closedError, logs::start);
 
@@ -169,7 +167,7 @@ public final class OpenDatabase implements AutoCloseable {
                 new Administration(engine, settings, sync),
                 calls,
                 this::closedError);
-        this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
+        this.attachments = new AttachmentStore(engine, calls, this::closedError, statements::refuseNesting);
         this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
         this.feeds = new FeedStore(database, loop, calls, this::closedError);
         this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
@@ -180,7 +178,6 @@ public final class OpenDatabase implements AutoCloseable {
                 attachments,
                 directory.deviceKey().peerKey());
         this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
-        this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
         loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
 
         database.store().register(supportBundles);
@@ -526,7 +523,6 @@ public final class OpenDatabase implements AutoCloseable {
         loop.execute(database.indexing()::stop);
         if (calls.close(waitMs)) {
             sync.close();
-            remoteQueryExecutor.close();
             CompletableFuture.runAsync(engine::stop, loop).join();
             backups.close();
             attachments.close();

@@ -37,7 +37,7 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     private long latestBytes;
     private boolean wasObserved;
 
-    void register(Calls calls) {
+    public void register(Calls calls) {
         calls.register("log.observe", this::observe);
     }
 
@@ -107,7 +107,7 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     }
 
     /** The latest lines, as gzip of JSON lines. */
-    byte[] archive() {
+    public byte[] archive() {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (OutputStream gzip = new GZIPOutputStream(archive)) {
             for (LogLine line : latest) {

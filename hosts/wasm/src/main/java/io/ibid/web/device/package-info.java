@@ -1,4 +1,4 @@
-/** Attachments, presence and the log, and what a server's operator can ask of this device. Loop only. */
+/** The log, the machine and the sync state of a worker. Loop only. */
 @NullMarked
 package io.ibid.web.device;
 

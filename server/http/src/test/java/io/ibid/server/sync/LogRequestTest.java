@@ -15,10 +15,11 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
@@ -48,12 +49,12 @@ class LogRequestTest {
     private static final String ASK =
             "UPDATE __small_peer_info SET log_requests.device_logs.requested_at = :t WHERE _id = :peerKey";
 
-    private static final FetchTask.Observer IGNORED = new FetchTask.Observer() {
+    private static final AttachmentFetch.Observer IGNORED = new AttachmentFetch.Observer() {
         @Override
         public void progress(long bytes, long length) {}
 
         @Override
-        public void completed(HeldContent content) {
+        public void completed(PinnedBlob content) {
             content.close();
         }
 

@@ -1,15 +1,11 @@
 package io.ibid.peer.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
 import io.ibid.core.attachment.DiagnosticArchives;
 import io.ibid.core.attachment.Erasure;
-import io.ibid.core.attachment.FetchListener;
 import io.ibid.core.attachment.UnreferencedContents;
-import io.ibid.core.attachment.Upload;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
-import io.ibid.core.database.DiskQuota;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.Image;
@@ -17,8 +13,13 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.runtime.thread.InFlight;
-import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.attachment.AttachmentDriver;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.BlobUpload;
+import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.statement.AccessRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,8 +42,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of attachments of one open database. Calls that take or give bytes block, and hold no more than a chunk
- * of them; any thread but the loop's.
+ * The blocking calls for the attachments of one open database, on top of its {@link AttachmentDriver}. They keep at
+ * most one chunk in memory. Any thread but the loop's.
  */
 public final class AttachmentStore {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -53,17 +55,21 @@ public final class AttachmentStore {
     private static final Set<ErrorCode> INTERRUPTIONS =
             Set.of(ErrorCode.STORE_CLOSED, ErrorCode.CLUSTER_UNAVAILABLE, ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
 
+    /** Calls the observers of fetches. Its queue holds at most one task for each open fetch. */
+    private static final Executor DELIVERIES = Platform.current().newIoExecutor("ibid-fetch", 32);
+
     private final Database database;
-    private final Loop loop;
+    private final AttachmentDriver driver;
+    private final Executor loop;
     private final InFlight calls;
     private final Supplier<IbidException> closed;
     private final Runnable refuseNesting;
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
 
-    public AttachmentStore(
-            Database database, Loop loop, InFlight calls, Supplier<IbidException> closed, Runnable refuseNesting) {
-        this.database = database;
-        this.loop = loop;
+    public AttachmentStore(Engine engine, InFlight calls, Supplier<IbidException> closed, Runnable refuseNesting) {
+        this.database = engine.database();
+        this.driver = engine.attachments();
+        this.loop = engine.loop();
         this.calls = calls;
         this.closed = closed;
         this.refuseNesting = refuseNesting;
@@ -116,31 +122,20 @@ public final class AttachmentStore {
     public HeldContent add(InputStream in) {
         refuseNesting.run();
         calls.enter(closed);
-        DiskQuota quota = database.writer().quota();
-        long unusedBytes = 0;
-        try (Upload upload = database.attachments().upload()) {
+        try (BlobUpload upload = driver.upload()) {
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                quota.reserve(count);
-                unusedBytes += count;
                 upload.write(buffer, 0, count);
-                if (calls.isClosed()) {
-                    throw closed.get();
-                }
+                checkOpen();
             }
             upload.finish();
-            unusedBytes = 0;
-            Attachments.Added added = await(done -> database.attachments().add(upload, done::complete));
-            return switch (added) {
-                case Attachments.Added.Kept(Content content) -> held(content);
-                case Attachments.Added.Failed(Throwable cause) -> throw writeFailed(cause);
-            };
+            return hold(await(done ->
+                    driver.add(upload, done::complete, cause -> done.completeExceptionally(writeFailed(cause)))));
         } catch (IOException e) {
             throw failed("Cannot read the content of the attachment", e);
         } catch (IbidException e) {
             throw e.code() == ErrorCode.STORE_BACKEND ? failed("Cannot store the attachment", e) : e;
         } finally {
-            quota.release(unusedBytes);
             calls.exit();
         }
     }
@@ -179,7 +174,14 @@ public final class AttachmentStore {
     private <T> T await(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> done = new CompletableFuture<>();
         waiting.add(done);
-        loop.execute(() -> task.accept(done));
+        loop.execute(() -> {
+            try {
+                task.accept(done);
+            } catch (RuntimeException | Error failure) {
+                done.completeExceptionally(failure);
+                throw failure; // the loop's handler recovers from a failed read
+            }
+        });
         try {
             return done.join();
         } catch (CompletionException e) {
@@ -203,9 +205,8 @@ public final class AttachmentStore {
     public Optional<HeldContent> find(AttachmentId id) {
         calls.enter(closed);
         try {
-            return this.<Optional<Content>>await(done -> done.complete(
-                            Optional.ofNullable(database.attachments().find(id))))
-                    .map(this::held);
+            return this.<Optional<PinnedBlob>>await(done -> done.complete(Optional.ofNullable(driver.find(id))))
+                    .map(this::hold);
         } finally {
             calls.exit();
         }
@@ -276,18 +277,18 @@ public final class AttachmentStore {
         }
     }
 
-    void withdraw(AttachmentId id) {
+    void withdraw(PinnedBlob blob) {
         calls.enter(closed);
         try {
-            boolean unused =
-                    this.<Boolean>await(done -> database.attachments().withdraw(id, () -> done.complete(true)));
+            boolean unused = this.<Boolean>await(done -> blob.withdraw(() -> done.complete(true)));
         } finally {
             calls.exit();
         }
     }
 
-    private HeldContent held(Content content) {
-        return new HeldContent(content, this);
+    /** Wraps a pin in a handle, which takes over closing it. */
+    public HeldContent hold(PinnedBlob blob) {
+        return new HeldContent(blob, this);
     }
 
     void checkOpen() {
@@ -296,27 +297,10 @@ public final class AttachmentStore {
         }
     }
 
-    void pin(AttachmentId id) {
-        loop.execute(() -> database.attachments().pin(id));
-    }
-
-    void unpin(AttachmentId id) {
-        loop.execute(() -> database.attachments().unpin(id));
-    }
-
-    /**
-     * Wants a content to be here. The observer is told on a thread of its own, one thing at a time.
-     *
-     * @param length what the token says
-     * @return closing it ends the fetch without another word
-     */
-    public FetchTask fetch(AttachmentId id, long length, FetchTask.Observer observer) {
+    /** See {@link AttachmentDriver#fetch}. The observer is called on a pool of threads, so it may block. */
+    public AttachmentFetch fetch(AttachmentId id, long length, AttachmentFetch.Observer observer) {
         checkOpen();
-        FetchTask task = new FetchTask(observer, this::held);
-        FetchListener listener = task.listener();
-        task.onClose(() -> loop.execute(() -> database.attachments().cancel(id, listener)));
-        loop.execute(() -> database.attachments().fetch(id, length, listener));
-        return task;
+        return driver.fetch(id, length, DELIVERIES, observer);
     }
 
     /**
@@ -327,10 +311,9 @@ public final class AttachmentStore {
         loop.execute(() -> database.listen(database.attachments().fetchAutomatically()));
     }
 
-    /** The database closes: whoever waits is told. */
+    /** Fails the calls that still wait, because the database closes. */
     public void close() {
         IbidException cause = closed.get();
-        loop.execute(() -> database.attachments().close(cause));
         waiting.forEach(done -> done.completeExceptionally(cause));
     }
 }

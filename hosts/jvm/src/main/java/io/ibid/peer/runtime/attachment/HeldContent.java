@@ -1,90 +1,59 @@
 package io.ibid.peer.runtime.attachment;
 
-import io.ibid.core.attachment.Content;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.platform.Cleanup;
 import io.ibid.peer.platform.MainThread;
+import io.ibid.runtime.attachment.PinnedBlob;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A content that is here and stays here until this is closed, whatever becomes of the documents with its token. One
- * that nobody can reach any more is closed by and by. Any thread.
+ * An application's handle of a {@link PinnedBlob}. It adds a stream, keeps reads off Android's main thread, and
+ * releases the pin if it is garbage collected. Any thread.
  */
 public final class HeldContent implements AutoCloseable {
-    private final Content content;
+    private final PinnedBlob blob;
     private final AttachmentStore store;
     private final Cleanup pin;
-    private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** A withdrawal releases the pin itself. */
-    private final AtomicBoolean withdrawn = new AtomicBoolean();
-
-    HeldContent(Content content, AttachmentStore store) {
-        this.content = content;
+    HeldContent(PinnedBlob blob, AttachmentStore store) {
+        this.blob = blob;
         this.store = store;
-        AttachmentId id = content.id();
-        AtomicBoolean isWithdrawn = withdrawn;
-        this.pin = Cleanup.register(this, () -> {
-            if (!isWithdrawn.get()) {
-                store.unpin(id);
-            }
-        });
+        this.pin = Cleanup.register(this, blob::close);
     }
 
     public AttachmentId id() {
-        return content.id();
+        return blob.id();
     }
 
     public long length() {
-        return content.length();
+        return blob.length();
     }
 
-    /**
-     * Up to {@code count} bytes, fewer at the end.
-     *
-     * @throws IbidException {@code store/attachment-not-found} when this is closed or the bytes are gone,
-     *     {@code store/closed}, {@code store/backend}
-     */
+    /** @throws IbidException {@code store/closed}, and as {@link PinnedBlob#read} */
     public byte[] read(long offset, int count) {
-        checkOpen();
-        return MainThread.callOff(() -> content.read(offset, count));
-    }
-
-    private void checkOpen() {
         store.checkOpen();
-        if (closed.get()) {
-            throw new IbidException(
-                    ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The attachment " + content.id() + " was closed");
-        }
+        return MainThread.callOff(() -> blob.read(offset, count));
     }
 
-    /** The bytes from the first; the content stays until the stream is closed, too. */
+    /** Returns a stream of all bytes, which has a pin of its own. */
     public InputStream open() {
-        checkOpen();
-        store.pin(content.id());
-        return new Stream(new HeldContent(content, store));
+        store.checkOpen();
+        return new Stream(store.hold(blob.duplicate()));
     }
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) {
-            pin.clean();
-        }
+        pin.clean();
     }
 
-    /**
-     * Closes a content that was just added and that no document will refer to, and deletes it unless somebody else
-     * needs it.
-     */
+    /** Closes a new blob that no document will refer to, and deletes it unless another upload or handle needs it. */
     public void withdraw() {
-        if (closed.compareAndSet(false, true)) {
-            withdrawn.set(true);
-            pin.clean();
-            store.withdraw(content.id());
+        try {
+            store.withdraw(blob);
+        } finally {
+            close();
         }
     }
 

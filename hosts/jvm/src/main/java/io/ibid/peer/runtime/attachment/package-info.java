@@ -1,9 +1,4 @@
-/**
- * Attachments as the SDK sees them: taking in, fetching with progress, reading.
- *
- * <p>{@link io.ibid.peer.runtime.attachment.AttachmentStore} moves bytes between streams and the core, which decides
- * what is fetched from whom. Called by {@link io.ibid.peer.runtime.OpenDatabase}.
- */
+/** The blocking calls, streams and handles that the JVM adds to {@link io.ibid.runtime.attachment}. */
 @NullMarked
 package io.ibid.peer.runtime.attachment;
 

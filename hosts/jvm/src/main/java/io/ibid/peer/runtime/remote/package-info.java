@@ -1,6 +1,5 @@
 /**
- * Remote queries: {@code RemoteQueryClient} sends them from a server, and {@code RemoteQueryExecutor} runs them on a
- * device.
+ * The blocking client of remote queries. The engine's {@code RemoteQueryRunner} runs them on a device.
  */
 @NullMarked
 package io.ibid.peer.runtime.remote;

@@ -1,0 +1,79 @@
+package io.ibid.runtime.attachment;
+
+import io.ibid.core.attachment.Attachments;
+import io.ibid.core.attachment.Content;
+import io.ibid.core.database.Database;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.AttachmentId;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds, finds and fetches attachments for an application on any host. Loop only, unless a method says otherwise. */
+public final class AttachmentDriver {
+    private final Database database;
+    private final Attachments attachments;
+    private final Executor loop;
+    private final Timers timers;
+
+    public AttachmentDriver(Database database, Executor loop, Timers timers) {
+        this.database = database;
+        this.attachments = database.attachments();
+        this.loop = loop;
+        this.timers = timers;
+    }
+
+    /** Begins a new attachment. Any thread. */
+    public BlobUpload upload() {
+        return new BlobUpload(attachments.upload(), database.writer().quota());
+    }
+
+    /** Makes a finished upload durable, and then runs one of the callbacks. The caller closes the upload afterwards. */
+    public void add(BlobUpload finished, Consumer<PinnedBlob> done, Consumer<Throwable> failed) {
+        attachments.add(finished.upload, added -> {
+            switch (added) {
+                case Attachments.Added.Kept(Content blob) -> done.accept(new PinnedBlob(blob, attachments, loop));
+                case Attachments.Added.Failed(Throwable cause) -> failed.accept(cause);
+            }
+        });
+    }
+
+    /** Returns the blob, or null unless it is complete and this peer's login may see it. */
+    public @Nullable PinnedBlob find(AttachmentId id) {
+        Content blob = attachments.find(id);
+        return blob == null ? null : new PinnedBlob(blob, attachments, loop);
+    }
+
+    /**
+     * Pins the blob of a handle that the application already has; see {@link Attachments#reclaim}.
+     *
+     * @throws IbidException {@code store/attachment-not-found}
+     */
+    public PinnedBlob reclaim(AttachmentId id, boolean wasAdded) {
+        Content blob = attachments.reclaim(id, wasAdded);
+        if (blob == null) {
+            throw new IbidException(ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The attachment " + id + " is gone");
+        }
+        return new PinnedBlob(blob, attachments, loop);
+    }
+
+    /**
+     * Fetches a blob from any remote peer that has it, unless it is here already. Any thread.
+     *
+     * @param length the length in the token
+     * @param deliveries runs the calls of the observer
+     */
+    public AttachmentFetch fetch(AttachmentId id, long length, Executor deliveries, AttachmentFetch.Observer observer) {
+        AttachmentFetch fetch = new AttachmentFetch(attachments, loop, timers, id, deliveries, observer);
+        loop.execute(() -> fetch.start(length));
+        return fetch;
+    }
+
+    /** Fails all fetches, because the database closes. */
+    public void stop() {
+        attachments.close(
+                new IbidException(ErrorCode.STORE_CLOSED, "The database " + database.databaseId() + " is closed"));
+    }
+}

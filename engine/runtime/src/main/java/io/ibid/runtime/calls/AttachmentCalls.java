@@ -1,0 +1,115 @@
+package io.ibid.runtime.calls;
+
+import io.ibid.core.env.Offload;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.attachment.AttachmentDriver;
+import io.ibid.runtime.attachment.AttachmentFetch;
+import io.ibid.runtime.attachment.PinnedBlob;
+import io.ibid.runtime.attachment.Token;
+import io.ibid.runtime.logging.Excerpt;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The calls that fetch, pin and read attachments. Each handle of a client has a watch that pins its blob. Loop only. */
+final class AttachmentCalls {
+    private static final int READ_BYTES_MAX = 16 << 20;
+
+    private final AttachmentDriver attachments;
+    private final Offload transfers;
+    private final Map<WatchKey, PinnedBlob> pinned = new HashMap<>();
+
+    AttachmentCalls(Engine engine) {
+        this.attachments = engine.attachments();
+        this.transfers = engine.env().transfers();
+    }
+
+    void register(Calls calls) {
+        calls.register("attachments.fetch", this::fetch);
+        calls.register("attachments.pin", this::pin);
+        calls.register("attachments.read", this::read);
+    }
+
+    private static Token token(Call call) {
+        Token token = Token.parse(call.arguments());
+        if (token == null) {
+            throw new IbidException(
+                    ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID,
+                    Excerpt.of(Json.write(call.arguments())) + " is not an attachment token");
+        }
+        return token;
+    }
+
+    private void pin(Call watch) {
+        PinnedBlob blob = attachments.reclaim(token(watch).id(), watch.flag("wasAdded"));
+        pinned.put(WatchKey.of(watch), blob);
+        watch.onCancel(() -> {
+            pinned.remove(WatchKey.of(watch));
+            blob.close();
+        });
+    }
+
+    /** Replies with null if the pin has failed. */
+    private void read(Call request) {
+        PinnedBlob blob = pinned.get(WatchKey.inArgument(request, "pin"));
+        long offset = request.integer("offset");
+        long count = request.integer("count");
+        if (offset < 0 || count < 0 || count > READ_BYTES_MAX) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "`offset` must not be negative, and `count` must be from 0 to " + READ_BYTES_MAX);
+        }
+        if (blob == null) {
+            request.reply(Value.NULL);
+            return;
+        }
+        PinnedBlob reading = blob.duplicate(); // the client may cancel its pin before the read has run
+        Offloaded.<Value>run(
+                transfers,
+                () -> {
+                    try (reading) {
+                        return new Value.Binary(reading.read(offset, (int) count));
+                    }
+                },
+                request::reply,
+                request::fail);
+    }
+
+    private void fetch(Call watch) {
+        Token token = token(watch);
+        AttachmentFetch fetch = attachments.fetch(token.id(), token.length(), Runnable::run, new FetchEvents(watch));
+        watch.onCancel(fetch::close);
+    }
+
+    private record FetchEvents(Call watch) implements AttachmentFetch.Observer {
+        @Override
+        public void progress(long bytes, long length) {
+            watch.emit(
+                    event("Progress").with("downloadedBytes", Value.of(bytes)).with("totalBytes", Value.of(length)));
+        }
+
+        /** The client pins the blob for its handle before it cancels the fetch. */
+        @Override
+        public void completed(PinnedBlob blob) {
+            watch.onCancel(blob::close);
+            watch.emit(event("Completed"));
+        }
+
+        @Override
+        public void deleted() {
+            watch.emit(event("Deleted"));
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            watch.fail(cause);
+        }
+
+        private static Value.Struct event(String type) {
+            return Value.Struct.EMPTY.with("type", Value.of(type));
+        }
+    }
+}
