@@ -3,7 +3,7 @@ package io.ibid.runtime.link;
 import io.ibid.core.env.ConnectionFailure;
 import java.io.IOException;
 
-/** A failure whose kind is known where it is thrown. */
+/** A connection failure whose kind is known at the place where it is thrown. */
 public class ConnectionException extends IOException {
     private static final long serialVersionUID = 1L;
 

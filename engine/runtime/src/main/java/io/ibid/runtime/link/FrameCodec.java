@@ -6,9 +6,9 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import java.util.Arrays;
 
 /**
- * Compresses and expands the messages of a frame. A frame is a channel byte, a byte of version (high four bits) and
- * flags (low four), then messages; with the flag {@link #LZ4} the messages are a varint of their size followed by one
- * LZ4 block.
+ * Compresses and expands the messages of a frame. A frame is a channel byte, a byte with the version (high four bits)
+ * and flags (low four bits), and then the messages. With the flag {@link #LZ4}, the messages are replaced by a varint
+ * of their size and one LZ4 block.
  *
  * <p>Immutable.
  */
@@ -26,7 +26,7 @@ public final class FrameCodec {
         }
     }
 
-    /** The frame with its messages compressed, or the same array when that does not make it shorter. */
+    /** Returns the frame with its messages compressed, or the same array if compression does not make it shorter. */
     public byte[] compress(byte[] frame) {
         int length = frame.length - PREFIX_BYTES;
         if (!LINK_COMPRESSION_MIN_BYTES.isReachedBy(length)) {
@@ -47,7 +47,7 @@ public final class FrameCodec {
         return end == Lz4Block.FAILED ? frame : Arrays.copyOf(out, end);
     }
 
-    /** The frame as its sender gave it to {@link #compress}. */
+    /** Returns the frame as its sender passed it to {@link #compress}. */
     public byte[] expand(byte[] frame) throws FrameException {
         if ((frame[1] & LZ4) == 0) {
             return frame;

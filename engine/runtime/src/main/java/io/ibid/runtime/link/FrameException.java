@@ -2,7 +2,7 @@ package io.ibid.runtime.link;
 
 import io.ibid.core.env.ConnectionFailure;
 
-/** The remote peer sent bytes that are no frame. */
+/** The remote peer sent bytes that are not a valid frame. */
 public final class FrameException extends ConnectionException {
     private static final long serialVersionUID = 1L;
 

@@ -1,9 +1,9 @@
 package io.ibid.runtime.link;
 
 /**
- * The LZ4 block format. A block is a series of sequences: a token with two lengths, literal bytes, and the distance
- * back to a match. The last sequence has only literals. The libraries for it carry native code or use {@code Unsafe};
- * the tests compare this one with lz4-java.
+ * The LZ4 block format. A block is a series of sequences, each with a token of two lengths, literal bytes, and the
+ * distance back to a match. The last sequence has only literals. The existing libraries carry native code or use
+ * {@code Unsafe}, so this class replaces them, and the tests compare it with lz4-java.
  */
 final class Lz4Block {
     /** The result if the output does not fit, or the input is malformed. */
@@ -11,7 +11,7 @@ final class Lz4Block {
 
     private static final int MATCH_MIN = 4;
     private static final int DISTANCE_MAX = 0xffff;
-    /** A length in a token that further bytes extend. */
+    /** The length in a token which means that further length bytes follow. */
     private static final int EXTENDED = 15;
     /** The format demands that a block ends with this many literals. */
     private static final int LAST_LITERALS = 5;
@@ -138,9 +138,7 @@ final class Lz4Block {
         return false;
     }
 
-    /**
-     * A length that the input cuts off is rejected by the caller, because the bytes that it announces are missing too.
-     */
+    /** Reads a length. The caller rejects a truncated one, because the bytes that it announces are missing too. */
     private long readLength(int inToken) {
         long length = inToken;
         boolean continues = inToken == EXTENDED;
@@ -152,7 +150,7 @@ final class Lz4Block {
         return length;
     }
 
-    /** A match may overlap its own output, and then repeats. */
+    /** Copies a match. It may overlap its own output, and then repeats it. */
     private void copyMatch(int from, int end) {
         while (outAt < end) {
             int count = Math.min(outAt - from, end - outAt);

@@ -19,15 +19,15 @@ public record ServerAddress(URI uri) {
     private static final String SCHEMES = "the scheme must be https, wss, http or ws";
     private static final int MAX_PORT = 65_535;
 
-    /** Under the sync path of a small peer, the WebSocket in which peers authenticate each other by TLS. */
+    /** The path, below a small peer's sync path, of the WebSocket in which peers authenticate each other by TLS. */
     public static final String PEER_PATH = "/peer";
 
-    /** Whether a string is meant for this class: it names a scheme. */
+    /** Returns whether the string names a scheme, and so should be parsed by this class. */
     public static boolean isUrl(String text) {
         return text.contains("://");
     }
 
-    /** @throws IbidException {@code validation/invalid} saying what is wrong with the text */
+    /** @throws IbidException {@code validation/invalid}, with the reason why the URL is invalid */
     public static ServerAddress parse(String text) {
         if (!isUrl(text)) {
             throw invalid(text, SCHEMES, null);
@@ -72,7 +72,7 @@ public record ServerAddress(URI uri) {
         return new IbidException(ErrorCode.VALIDATION, "invalid server URL \"" + text + "\": " + why, cause);
     }
 
-    /** Whether the connection is encrypted and the server shows a certificate. */
+    /** Returns whether the connection is encrypted and the server presents a certificate. */
     public boolean isSecure() {
         return uri.getScheme().equals("wss");
     }
@@ -87,13 +87,13 @@ public record ServerAddress(URI uri) {
         return URI.create(uri + PEER_PATH);
     }
 
-    /** Where the server answers what is asked under its sync path. */
+    /** Returns the HTTP URL of a route below the server's sync path. */
     public URI http(String path) {
         String text = uri.toString();
         return URI.create((isSecure() ? "https" : "http") + text.substring(text.indexOf(':')) + path);
     }
 
-    /** The URL as it is dialled. */
+    /** Returns the URL that is dialled. */
     @Override
     public String toString() {
         return uri.toString();

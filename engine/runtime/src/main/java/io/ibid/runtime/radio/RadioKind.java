@@ -22,12 +22,15 @@ public enum RadioKind {
         return Stream.of(values()).anyMatch(kind -> kind.transport.equals(transport));
     }
 
-    /** The transport of its links, the source of its candidates, and the scheme of their addresses. */
+    /**
+     * Returns the name that serves as the transport of its links, the source of its candidates, and the scheme of their
+     * addresses.
+     */
     public String transport() {
         return transport;
     }
 
-    /** Its name in messages. */
+    /** Returns the radio's name in messages. */
     public String title() {
         return title;
     }

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One radio of a database at one moment. Immutable.
+ * The status of one radio of a database at one moment. Immutable.
  *
- * @param isRequested whether the user has asked for this radio, and does not merely have it on by default
- * @param problems the worst first
+ * @param isRequested whether the user has explicitly enabled this radio, rather than left it on by default
+ * @param problems the current problems, the worst first
  * @param heard the neighbours in range
  * @param lost the neighbours that have recently gone out of range
  * @param strangers how many addresses have recently advertised another credential, database or sync group
- * @param lastDialFailure null if the last dial succeeded, or its neighbour is out of range or in the mesh
+ * @param lastDialFailure null if the last dial succeeded, or if its neighbour is out of range or in the mesh
  */
 public record RadioStatus(
         RadioKind kind,
@@ -40,8 +40,8 @@ public record RadioStatus(
     /**
      * The last advertisement of a neighbour.
      *
-     * @param address that of its candidate, which outlasts the addresses of its adapter
-     * @param rssi in dBm
+     * @param address the address of the neighbour's candidate, which outlasts the addresses of its adapter
+     * @param rssi the signal strength in dBm
      */
     public record Sighting(String address, String keyPrefix, int rssi, long ageMs) {}
 

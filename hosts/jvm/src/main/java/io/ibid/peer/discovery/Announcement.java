@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a peer tells its neighbours on one network interface. It travels encrypted; see {@link AnnouncementCipher}. */
+/**
+ * The details that a peer announces to its neighbours on one network interface. They are encrypted; see
+ * {@link AnnouncementCipher}.
+ */
 record Announcement(PeerKey peer, long syncGroup, int port, List<InetAddress> addresses) {
     private static final int HEADER_BYTES = PeerKey.LENGTH + Integer.BYTES + Short.BYTES + Byte.BYTES;
     private static final int MAX_ADDRESS_BYTES = 16;
@@ -53,7 +56,8 @@ record Announcement(PeerKey peer, long syncGroup, int port, List<InetAddress> ad
     }
 
     /**
-     * Where to dial the peer. A link-local IPv6 address gets the interface that received the announcement as its scope.
+     * Returns the addresses at which to dial the peer. A link-local IPv6 address gets the interface that received the
+     * announcement as its scope.
      */
     List<PeerAddress> addressesOn(String network) {
         return addresses.stream()

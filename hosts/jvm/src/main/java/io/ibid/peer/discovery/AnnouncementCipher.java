@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * or forge.
  *
  * <p>The service has a random name, and one TXT attribute for each of the peer's secrets. The attribute is the
- * announcement under AES-GCM, with a key derived from the secret, the name and the database id, followed by a MAC that
- * does not depend on the database id. The MAC tells another database from another credential. Every announcement gets a
- * new name and thus a new key, so the GCM nonce is constant.
+ * announcement under AES-GCM, with a key derived from the secret, the name and the database id. A MAC follows that does
+ * not depend on the database id, so a receiver can distinguish another database from another credential. Every
+ * announcement gets a new name and thus a new key, so the GCM nonce is constant.
  *
- * <p>This hides the mesh from strangers and keeps their floods out of the table of neighbours. It does not authenticate
- * a connection; TLS does. Immutable.
+ * <p>This hides the mesh from strangers, and keeps their floods out of the table of neighbours. It does not
+ * authenticate a connection; TLS does. Immutable.
  */
 final class AnnouncementCipher {
     private static final int NAME_BYTES = 8;
@@ -39,7 +39,7 @@ final class AnnouncementCipher {
     private static final GCMParameterSpec GCM = new GCMParameterSpec(128, new byte[12]);
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** What a service turns out to be. */
+    /** The result of decrypting a service. */
     sealed interface Reading {}
 
     /** @param legacySecret the public key of a CA, if the neighbour can read announcements under no other secret */
@@ -87,7 +87,8 @@ final class AnnouncementCipher {
     }
 
     /**
-     * Tries each secret on each known attribute, because the CA that one peer calls the next may be another's only one.
+     * Decrypts a service. It tries each secret on each known attribute, because one peer's next CA may be another
+     * peer's only CA.
      */
     Reading open(String name, Map<String, String> attributes) {
         Reading reading = Unreadable.OTHER_CREDENTIAL;
@@ -121,7 +122,7 @@ final class AnnouncementCipher {
         return reading;
     }
 
-    /** The ciphertext of an attribute, or null unless the attribute was made with this secret. */
+    /** Returns the ciphertext of an attribute, or null unless the attribute was made with this secret. */
     private static byte @Nullable [] verified(SecretKey secret, String name, String attribute) {
         byte[] sealed;
         try {

@@ -45,16 +45,16 @@ public interface Discovery extends AutoCloseable {
         void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs);
     }
 
-    /** The interfaces in use. */
+    /** Returns the interfaces in use. */
     List<LanStatus.Network> networks();
 
     /**
-     * Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at
-     * once.
+     * Sets how often to poll for changed interfaces, if the platform does not report them. A new interval triggers a
+     * poll at once.
      */
     default void setPollInterval(long intervalMs) {}
 
-    /** Announces and browses anew on every interface, because packets may have been dropped until now. */
+    /** Announces and browses again on every interface, because earlier packets may have been dropped. */
     default void restart() {}
 
     /** Withdraws the services and stops, without waiting for the network. */

@@ -21,7 +21,7 @@ public record InterfaceFilter(@Nullable Set<String> names) {
         return parse(System.getProperty(PROPERTY, System.getenv(VARIABLE)));
     }
 
-    /** Reads {@code all}, {@code none}, or names with commas between them. No text means all. */
+    /** Parses {@code all}, {@code none}, or comma-separated names. A null or blank string means all. */
     public static InterfaceFilter parse(@Nullable String text) {
         if (text == null || text.isBlank() || text.strip().equals("all")) {
             return new InterfaceFilter(null);

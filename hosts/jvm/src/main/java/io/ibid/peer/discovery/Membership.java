@@ -12,13 +12,13 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which mesh a peer belongs to. Two peers are neighbours if they have the database id, the sync group and one secret in
- * common.
+ * Identifies the mesh that a peer belongs to. Two peers are neighbours if they have the database id, the sync group and
+ * one secret in common.
  *
- * @param secrets by the name of the TXT attribute that each one encrypts
- * @param legacySecrets the public keys of the CAs, by which a neighbour announces a login that release 0.2.0 has issued
- *     or stored. Strangers may know them. Empty if this peer's own login is such a one, or if it ignores those
- *     neighbours
+ * @param secrets the discovery secrets, by the name of the TXT attribute that each one encrypts
+ * @param legacySecrets the public keys of the CAs. A neighbour uses them in place of a secret if release 0.2.0 has
+ *     issued or stored its login. Strangers may know them. The list is empty if this peer's own login is of that kind,
+ *     or if it ignores such neighbours
  */
 public record Membership(
         PeerKey self,
@@ -31,7 +31,7 @@ public record Membership(
     private static final String SHARED_KEY = "key";
     private static final String LOGIN = "member";
     static final String LEGACY_LOGIN = "login";
-    /** The new CA of a login from the overlap of a rotation. */
+    /** The attribute for the new CA of a login that was issued during the overlap of a rotation. */
     private static final String NEXT = "next";
 
     static final List<String> ATTRIBUTES = List.of(SHARED_KEY, LOGIN, NEXT, LEGACY_LOGIN);
@@ -74,7 +74,7 @@ public record Membership(
         return new Membership(self, databaseId, syncGroup, Map.copyOf(secrets), legacySecrets);
     }
 
-    /** The secrets under which a radio advertises, in a stable order. */
+    /** Returns the secrets under which a radio advertises, in a stable order. */
     public List<SecretKey> radioSecrets() {
         return ATTRIBUTES.stream()
                 .filter(secrets::containsKey)
@@ -82,7 +82,7 @@ public record Membership(
                 .toList();
     }
 
-    /** The secrets under which this peer recognizes a neighbour. */
+    /** Returns the secrets under which this peer recognizes a neighbour. */
     public List<SecretKey> recognizedSecrets() {
         return Stream.concat(radioSecrets().stream(), legacySecrets.stream()).toList();
     }

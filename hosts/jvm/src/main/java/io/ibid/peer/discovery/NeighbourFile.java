@@ -51,19 +51,19 @@ public final class NeighbourFile {
         this.contents = read(file, cipher);
     }
 
-    /** The port that was announced last; 0 if none was. */
+    /** Returns the port that was announced last, or 0 if none was. */
     public int port() {
         return contents.port();
     }
 
-    /** This device's IP addresses when it last had any, apart from loopback. */
+    /** Returns this device's IP addresses, apart from loopback, from the last time that it had any. */
     public Set<String> hosts() {
         return contents.hosts();
     }
 
     /**
-     * Records this device's IP addresses, and drops the port if none has stayed. No neighbour can then reach the port
-     * that it remembers, and a stranger could recognize the device by it.
+     * Records this device's IP addresses, and drops the port if all of them have changed. No neighbour can then reach
+     * the remembered port, and a stranger could recognize the device by it.
      *
      * @return whether the port was dropped
      */
@@ -85,9 +85,9 @@ public final class NeighbourFile {
     }
 
     /**
-     * Records what is heard now, and writes the file if that changes it.
+     * Records the neighbours that are currently heard, and writes the file if its content changes.
      *
-     * @param departed peers that have moved to another sync group
+     * @param departed the peers that have moved to another sync group
      */
     public void update(int port, long syncGroup, List<Neighbour> heard, Set<PeerKey> departed, long wallMs) {
         long nowMs = wallMs - wallMs % TIME_STEP_MS;
@@ -166,7 +166,7 @@ public final class NeighbourFile {
         }
     }
 
-    /** Release 0.2.0 has stored none. */
+    /** Reads the addresses. A file of release 0.2.0 has none. */
     private static Set<String> hosts(Value.Struct json) {
         return json.get("hosts") instanceof Value.Array(List<Value> hosts)
                 ? hosts.stream().map(NeighbourFile::text).collect(Collectors.toSet())

@@ -28,7 +28,7 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes this peer's announcements, and sorts those of others into neighbours and foreigners. Each kind has its own
+ * Creates this peer's announcements, and classifies those of others as neighbours or foreigners. Each class has its own
  * bounded table, so announcements from outside the mesh cannot crowd out a neighbour. Thread-safe.
  */
 public final class NeighbourTable implements Discovery.Client {
@@ -53,7 +53,7 @@ public final class NeighbourTable implements Discovery.Client {
     /** The public key of a CA under which this peer announces itself too; null while no neighbour needs that. */
     private @Nullable SecretKey announcedLegacySecret;
 
-    /** The addresses with which the port may be shown in clear; empty for all. */
+    /** The port is announced in clear only on an interface with one of these addresses. Empty allows all interfaces. */
     private Set<String> portHosts = Set.of();
 
     /** The addresses of the announcements that have withheld the port. */
@@ -91,7 +91,7 @@ public final class NeighbourTable implements Discovery.Client {
         return new Discovery.Service(service.name(), 0, service.attributes());
     }
 
-    /** The IP addresses by which other machines reach this one. */
+    /** Returns the IP addresses by which other machines reach this one. */
     public static Set<String> hostsOf(List<LanStatus.Network> networks) {
         return networks.stream()
                 .filter(network -> !network.isLoopback())
@@ -105,10 +105,10 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /**
-     * An interface with none of these addresses may be on another network, so only members can read the port there. See
-     * {@link NeighbourFile#moveTo}.
+     * Sets the addresses with which the port may be announced in clear. An interface with none of them may be on
+     * another network, so only members can read the port there. See {@link NeighbourFile#moveTo}.
      *
-     * @return whether the announcements must be made anew
+     * @return whether the announcements must be created again
      */
     public synchronized boolean showPortWith(Set<String> hosts) {
         portHosts = hosts;
@@ -120,10 +120,10 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /**
-     * Strangers may know the public key of a CA, so this peer uses it only while it hears a peer that has no other
-     * secret.
+     * Starts or stops announcing under the public key of a CA. Strangers may know that key, so this peer uses it only
+     * while it hears a peer that has no other secret.
      *
-     * @return whether the announcements must be made anew
+     * @return whether the announcements must be created again
      */
     public synchronized boolean followLegacyNeighbours() {
         long nowMs = monotonicMs.getAsLong();
@@ -149,7 +149,7 @@ public final class NeighbourTable implements Discovery.Client {
         }
     }
 
-    /** Returns whether the neighbours have changed. */
+    /** Records an announcement in its table, and returns whether the neighbours have changed. */
     private synchronized boolean file(Key key, AnnouncementCipher.Reading reading, long ttlMs) {
         long nowMs = monotonicMs.getAsLong();
         switch (reading) {
@@ -171,8 +171,8 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     /**
-     * Loopback addresses come first because they outlast changes of the network, then those that were announced most
-     * recently.
+     * Returns the neighbours. Their loopback addresses come first, because those outlast changes of the network, and
+     * then the most recently announced ones.
      */
     public synchronized List<Neighbour> neighbours() {
         Map<PeerKey, Set<PeerAddress>> addresses = new LinkedHashMap<>();
@@ -187,7 +187,7 @@ public final class NeighbourTable implements Discovery.Client {
                 .toList();
     }
 
-    /** The peers of this database that announce another sync group. */
+    /** Returns the peers of this database that announce another sync group. */
     public synchronized Set<PeerKey> peersInOtherSyncGroups() {
         return otherSyncGroups.values(monotonicMs.getAsLong()).stream()
                 .map(sighting -> sighting.announcement().peer())

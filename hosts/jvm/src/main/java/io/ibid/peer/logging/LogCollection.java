@@ -32,7 +32,7 @@ public final class LogCollection implements SystemCollection {
         }
     }
 
-    /** The rows for these lines of JSON. */
+    /** Converts JSON lines to rows. */
     public static List<Value.Struct> rowsOf(Iterable<String> lines) {
         List<Value.Struct> rows = new ArrayList<>();
         for (String line : lines) {
@@ -58,7 +58,7 @@ public final class LogCollection implements SystemCollection {
                 return fields;
             }
         } catch (MalformedException tornByACrash) {
-            // Shown as it is, below.
+            // The line is returned unparsed below.
         }
         return Value.Struct.builder().put("message", Value.of(line)).build();
     }

@@ -32,9 +32,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log files of one folder, JSON lines: one that grows, {@code ibid.log}, and the ones before it, compressed. A file
- * ends as the {@link LogRotation} says; the oldest are deleted. A disk that fails costs lines and nothing else. Any
- * thread.
+ * The log files of one folder, as JSON lines: the current file {@code ibid.log}, and the compressed earlier ones. The
+ * {@link LogRotation} decides when a file is rotated, and how many are kept. A disk failure loses lines, but has no
+ * other effect. Thread-safe.
  */
 final class LogFiles implements AutoCloseable {
 
@@ -131,8 +131,8 @@ final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Later than the newest file's also after the clock was set back, since files are exported and deleted in the order
-     * of their names.
+     * Returns the timestamp for a rotated file. It is later than the newest file's even after the clock was set back,
+     * since files are exported and deleted in the order of their names.
      */
     private Instant nextStamp(List<Path> rotated) {
         Instant now = clock.instant();
@@ -149,7 +149,7 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** Oldest first. */
+    /** Returns the rotated files, oldest first. */
     private List<Path> rotated() throws IOException {
         if (!Files.isDirectory(folder)) {
             return new ArrayList<>();
@@ -162,7 +162,10 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** Writes what is there, oldest first, as one gzip stream; of too much, the newest lines. */
+    /**
+     * Writes the log as one gzip stream, oldest lines first. If the log exceeds the limit, only its newest part is
+     * written.
+     */
     synchronized void exportTo(OutputStream target) throws IOException {
         Path current = folder.resolve(CURRENT);
         if (Files.exists(current) && LOG_EXPORT_TAIL_BYTES.isExceededBy(Files.size(current))) {
@@ -205,7 +208,7 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** The whole lines within the last {@code LOG_COLLECTION_BYTES} of the growing file. */
+    /** Returns the whole lines within the last {@code LOG_COLLECTION_BYTES} of the current file. */
     synchronized List<String> latestLines() throws IOException {
         Path current = folder.resolve(CURRENT);
         if (!Files.exists(current)) {

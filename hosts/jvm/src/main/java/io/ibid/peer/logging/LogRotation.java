@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
  * When a new log file begins, and how many are kept.
  *
  * @param fileBytes the size that a file does not exceed, unless it has a single line
- * @param fileAgeMs the age at which a file ends
- * @param files the number of files that are kept, the growing one included
+ * @param fileAgeMs the age at which a file is rotated
+ * @param files the number of files that are kept, including the current one
  */
 public record LogRotation(long fileBytes, long fileAgeMs, long files) {
 
-    /** As the {@code rotating_log_file_*} parameters say. */
+    /** Reads the {@code rotating_log_file_*} parameters. */
     public static LogRotation of(ParameterValues values) {
         return new LogRotation(
                 Math.min(values.get(Catalogue.ROTATING_LOG_FILE_MAX_SIZE_MB), Long.MAX_VALUE >> 20) << 20,

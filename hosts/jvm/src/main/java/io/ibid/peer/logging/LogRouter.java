@@ -34,16 +34,15 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Where the log of this process goes once it has an embedded database. Each line of level DEBUG or above is put into
- * the files of the database that was opened last, among the encrypted ones if there are any. A line that passes the
- * minimum level goes to the application as well: to its callback, and to its SLF4J provider, or to logcat or stderr
- * when it has none. One per process; any thread.
+ * Routes the log of a process that has an embedded database. Each line of level DEBUG or above goes to the files of the
+ * most recently opened database, and encrypted databases take precedence. A line that reaches the minimum level also
+ * goes to the application: to its callback, and to its SLF4J provider, or without one to logcat or stderr. There is one
+ * router in a process. Thread-safe.
  */
 public final class LogRouter implements Logs.Sink {
-    /** In the directory of a database, the folder with its log files. */
+    /** The folder of the log files, inside a database's directory. */
     public static final String FOLDER = "ditto_logs";
 
-    /** The only one. */
     public static final LogRouter INSTANCE = new LogRouter();
 
     private final LinkedHashMap<Path, LogFiles> files = new LinkedHashMap<>();
@@ -65,7 +64,7 @@ public final class LogRouter implements Logs.Sink {
         return executor;
     }
 
-    /** Hears the lines that pass, in order, on a thread of its own. */
+    /** Receives the lines that reach the minimum level, in order, on a separate thread. */
     public interface Callback {
         void log(Level level, String message) throws Exception;
     }
@@ -180,18 +179,21 @@ public final class LogRouter implements Logs.Sink {
         this.callback = callback;
     }
 
-    /** Lines that pass are appended to this file too, as text; null: to none. */
+    /** Sets a text file to which the application's lines are also appended; null for none. */
     public void setTextFile(@Nullable Path file) {
         textFile = file;
     }
 
-    /** Files in this folder take the log from now on. */
+    /** Registers the log folder of a database that has just opened. */
     public synchronized void open(Path folder, Supplier<LogRotation> rotation, DataCipher cipher) {
         files.put(folder, new LogFiles(folder, Clock.systemUTC(), rotation, cipher));
         chooseCurrent();
     }
 
-    /** A line may quote any database of the process, so plain files never take over from encrypted ones. */
+    /**
+     * Chooses the files that receive the log. A line may quote any database of the process, so plain files never take
+     * over from encrypted ones.
+     */
     private void chooseCurrent() {
         LogFiles chosen = null;
         for (LogFiles next : files.values()) {
@@ -202,7 +204,7 @@ public final class LogRouter implements Logs.Sink {
         current = chosen;
     }
 
-    /** They take it no more; those of the database that was opened before take it again. */
+    /** Closes the files of this folder. Those of an earlier database that is still open then receive the log again. */
     public void close(Path folder) {
         awaitMainThreadLines();
         closeFiles(folder);
@@ -222,17 +224,17 @@ public final class LogRouter implements Logs.Sink {
         }
     }
 
-    /** Whether there are files that take the log. */
+    /** Returns whether the log is being written to files. */
     public boolean isKept() {
         return current != null;
     }
 
     /**
-     * Writes the log files as gzip of JSON lines, the newest ones where there are more than 16 MiB.
+     * Exports the log files as gzipped JSON lines. Beyond 16 MiB, only the newest files are exported.
      *
-     * @return bytes written
-     * @throws FileAlreadyExistsException when there is such a file
-     * @throws NoSuchFileException when its folder does not exist
+     * @return the number of bytes written
+     * @throws FileAlreadyExistsException if the target exists
+     * @throws NoSuchFileException if its folder does not exist
      */
     public long export(Path target) throws IOException {
         awaitMainThreadLines();
@@ -242,13 +244,18 @@ public final class LogRouter implements Logs.Sink {
         return Files.size(target);
     }
 
-    /** The end of the log as JSON lines, the oldest first; none unless the log {@link #isKept is kept}. */
+    /**
+     * Returns the end of the log as JSON lines, the oldest first. The list is empty unless the log
+     * {@link #isKept is kept}.
+     */
     List<String> latestLines() throws IOException {
         LogFiles open = current;
         return open == null ? List.of() : open.latestLines();
     }
 
-    /** As {@link #export(Path)}, to a stream that stays open. Writes nothing unless the log {@link #isKept is kept}. */
+    /**
+     * Like {@link #export(Path)}, to a stream that stays open. Writes nothing unless the log {@link #isKept is kept}.
+     */
     public void export(OutputStream target) throws IOException {
         LogFiles open = current;
         if (open != null) {

@@ -1,6 +1,6 @@
 /**
- * Where an embedded database's log goes: always into rotating files beside its data, and to the application as it
- * wishes. Knows nothing of the public API.
+ * The log of an embedded database. It always goes to rotating files beside the data, and to the application as
+ * configured. This package knows nothing of the public API.
  */
 @NullMarked
 package io.ibid.peer.logging;

@@ -24,7 +24,7 @@ public class Host {
         current = host;
     }
 
-    /** {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}. */
+    /** Returns {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}. */
     public String operatingSystem() {
         if (RuntimePlatform.isAndroid()) {
             return "Android";
@@ -35,14 +35,14 @@ public class Host {
                 : name.startsWith("mac") ? "macOS" : name.startsWith("windows") ? "Windows" : "Generic";
     }
 
-    /** Null stands for the host name. */
+    /** Returns the device's name, or null to use the host name. */
     public @Nullable String deviceName() {
         return null;
     }
 
     /**
-     * The parent of relative persistence directories. Null on Android until its host is installed, because only a
-     * Context knows it.
+     * Returns the parent of relative persistence directories. It is null on Android until the Android host is
+     * installed, because only a Context knows it.
      */
     public @Nullable File rootDirectory() {
         return switch (operatingSystem()) {
@@ -53,7 +53,8 @@ public class Host {
     }
 
     /**
-     * The heap that the memory budget plans with. All databases together keep at most five eighths of it. Read once.
+     * Returns the heap size on which the memory budget is based. All databases together use at most five eighths of it.
+     * It is read once.
      */
     public long budgetedHeapBytes() {
         return Runtime.getRuntime().maxMemory();
@@ -81,23 +82,26 @@ public class Host {
         return List.of();
     }
 
-    /** Null if the host has no driver of its own. Must not block. */
+    /** Returns the Bluetooth driver, or null if the host has none of its own. Must not block. */
     public Radio.@Nullable Driver bluetooth() {
         return null;
     }
 
-    /** A radio whose streams are TCP connections; null if the device has no Wi-Fi Aware. Must not block. */
+    /**
+     * Returns the Wi-Fi Aware driver, whose streams are TCP connections, or null if the device has none. Must not
+     * block.
+     */
     public Radio.@Nullable Driver wifiAware() {
         return null;
     }
 
-    /** Like the other events, this must not block. */
+    /** Called when a database has opened. Like the other events, this must not block. */
     public void onOpened(HostedDatabase database) {}
 
-    /** Sync has started or stopped, or its transport configuration has changed. */
+    /** Called when sync has started or stopped, or its transport configuration has changed. */
     public void onSyncChanged(HostedDatabase database) {}
 
-    /** The application reports that the user has granted or denied permissions. */
+    /** Called when the application reports that the user has granted or denied permissions. */
     public void onPermissionsChanged() {}
 
     public void onClosed(HostedDatabase database) {}

@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * Thread-safe.
  */
 public interface HostedDatabase {
-    /** How much the host wants a database to spare the battery. */
+    /** How strongly a database should save power. */
     enum PowerState {
         FOREGROUND(0),
         BACKGROUND(60_000),
@@ -15,7 +15,7 @@ public interface HostedDatabase {
         /** The system withholds the network, as Android's Doze does. */
         SUSPENDED(15 * 60_000);
 
-        /** The delay that the backoff of dials and logins grows to; 0 for the usual one. */
+        /** The delay to which the backoff of dials and logins grows; 0 for the default. */
         public final long retryIntervalMs;
 
         PowerState(long retryIntervalMs) {
@@ -31,8 +31,8 @@ public interface HostedDatabase {
     boolean needsMulticast();
 
     /**
-     * A database begins in the foreground. It {@linkplain #reconnect reconnects} when the new state allows more than
-     * the old one.
+     * Sets the power state, which is initially the foreground. The database {@linkplain #reconnect reconnects} if the
+     * new state is less restrictive than the old one.
      */
     void setPowerState(PowerState state);
 

@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the I/O of blocking calls off the {@linkplain Host#isMainThread main thread}, where Android throws at the first
- * socket. The main thread still waits for the result. Every other thread does the work itself.
+ * use of a socket. The main thread still waits for the result. Every other thread does the work itself.
  */
 public final class MainThread {
     private MainThread() {}
 
-    /** The caller must hold no lock that the work takes. */
+    /**
+     * Runs the work off the main thread, and returns its result. The caller must hold no lock that the work acquires.
+     */
     public static <T extends @Nullable Object> T callOff(Supplier<T> work) {
         if (!Host.current().isMainThread()) {
             return work.get();
@@ -48,7 +50,9 @@ public final class MainThread {
         });
     }
 
-    /** The work may run a callback of the application, whose checked exception must arrive unchanged. */
+    /**
+     * Rethrows a failure unchanged, because the work may run an application's callback that throws a checked exception.
+     */
     @SuppressWarnings("unchecked")
     private static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
         throw (E) failure;

@@ -19,9 +19,9 @@ record OptionalMethod(Method method) {
     }
 
     /**
-     * Calls a setter of the class {@code Conscrypt}, if the socket or engine is from a Conscrypt outside the system
-     * that has it. Such a provider, as an app or Google Play installs it, may ignore the newer fields of
-     * {@code SSLParameters}.
+     * Calls a setter of the class {@code Conscrypt}, if the socket or engine comes from a Conscrypt that is not the
+     * system's and that has the setter. Such a provider, which an app or Google Play installs, may ignore the newer
+     * fields of {@code SSLParameters}.
      */
     static <T> void tellConscrypt(String setter, Class<T> type, T connection, String[] values) {
         String name = connection.getClass().getName();
@@ -36,7 +36,7 @@ record OptionalMethod(Method method) {
         }
     }
 
-    /** For a method that comes with one that was found. */
+    /** Returns a method that must exist, because a related method was found. */
     static OptionalMethod require(String type, String name, Class<?>... parameters) {
         return Objects.requireNonNull(find(type, name, parameters), () -> type + " has no method " + name);
     }

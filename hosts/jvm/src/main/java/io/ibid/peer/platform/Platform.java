@@ -18,7 +18,7 @@ public interface Platform {
 
     boolean hasVirtualThreads();
 
-    /** With this many links a database accepts no further one. */
+    /** Returns the number of links at which a database accepts no further ones. */
     int linksMax();
 
     /** Returns an unstarted I/O thread, for a task that is joined or interrupted. */

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the runtime tells about processes. Android has no {@code ProcessHandle}, but it has Linux's {@code /proc}. */
+/** Information about processes. Android has no {@code ProcessHandle}, but it has Linux's {@code /proc}. */
 public final class Processes {
     private static final String HANDLE = "java.lang.ProcessHandle";
 
@@ -26,7 +26,10 @@ public final class Processes {
         }
     }
 
-    /** When a living process started. Empty if that is unknown, and for a zombie, which has no command. */
+    /**
+     * Returns when a living process started. The result is empty if that is unknown, and for a zombie, which has no
+     * command.
+     */
     public static Optional<Instant> startOf(long id) {
         return Optional.ofNullable(findInHandle("of", long.class))
                 .flatMap(of -> (Optional<?>) of.call(null, id))

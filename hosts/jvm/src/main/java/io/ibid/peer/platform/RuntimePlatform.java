@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out by reflection what the runtime has, so that one jar serves all of them. */
+/** Detects the runtime's features by reflection, so that one jar serves all runtimes. */
 final class RuntimePlatform implements Platform {
     static final Platform INSTANCE = new RuntimePlatform(!"false".equals(System.getProperty("ibid.virtualThreads")));
 
@@ -22,12 +22,16 @@ final class RuntimePlatform implements Platform {
     /** Without virtual threads, each link has a reading thread of the system. */
     private static final int LINKS_MAX = 256;
 
-    /** A link or a handshake has at most three tasks at a time, so the links of one database cannot use these up. */
+    /**
+     * A link or a handshake has at most three tasks at a time, so the links of one database cannot exhaust this limit.
+     */
     private static final int IO_TASKS_MAX = 4 * LINKS_MAX;
 
     private final @Nullable ThreadFactory virtualThreads;
 
-    /** A link starts its writer anew for every burst of frames, which is too often to create a thread of the system. */
+    /**
+     * A link restarts its writer for every burst of frames, which is too often to create a platform thread each time.
+     */
     private final Executor reusedThreads = new BoundedExecutor(
             new ThreadPoolExecutor(
                     0, Integer.MAX_VALUE, REUSE_MS, MILLISECONDS, new SynchronousQueue<>(), Threads.daemons(IDLE_NAME)),
@@ -37,7 +41,10 @@ final class RuntimePlatform implements Platform {
         virtualThreads = wantsVirtualThreads && !isAndroid() ? findVirtualThreads() : null;
     }
 
-    /** Reflection proves little on Android, whose class library also has methods that are not part of its API. */
+    /**
+     * Detects Android by name. Reflection is unreliable there, because its class library also has methods that are not
+     * part of its API.
+     */
     static boolean isAndroid() {
         return "Dalvik".equals(System.getProperty("java.vm.name"));
     }

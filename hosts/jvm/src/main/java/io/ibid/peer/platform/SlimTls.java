@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Shortens a TLS 1.3 handshake to AES-128-GCM, X25519 and ECDSA on P-256, as far as the provider lets a program choose.
  */
 public final class SlimTls {
-    /** The second is of TLS 1.2 and never offered. Without it, Conscrypt would not ask for an EC certificate. */
+    /**
+     * The second suite belongs to TLS 1.2, and is never offered. Without it, Conscrypt would not ask for an EC
+     * certificate.
+     */
     private static final String[] SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"};
 
     private static final String[] GROUPS = {"x25519"};
@@ -40,7 +43,7 @@ public final class SlimTls {
         OptionalMethod.tellConscrypt("setNamedGroups", SSLSocket.class, socket, GROUPS);
     }
 
-    /** JDK 17 has no other way to choose for one connection. */
+    /** Excludes the other algorithms. JDK 17 has no other way to do that for a single connection. */
     private static final class Constraints implements AlgorithmConstraints {
         @Override
         public boolean permits(Set<CryptoPrimitive> uses, String algorithm, AlgorithmParameters parameters) {

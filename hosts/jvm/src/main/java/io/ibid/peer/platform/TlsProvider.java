@@ -80,13 +80,19 @@ public enum TlsProvider {
     private static final String NEGOTIATED = "getApplicationProtocol";
     private static final String NEGOTIATING = "getHandshakeApplicationProtocol";
 
-    /** The property {@code ibid.systemTls=false} takes the way of an old Android on any runtime. */
+    /**
+     * Returns the runtime's provider. The property {@code ibid.systemTls=false} selects Conscrypt on any runtime, as on
+     * an old Android.
+     */
     static TlsProvider ofRuntime() {
         boolean hasAlpn = OptionalMethod.find(SSLEngine.class.getName(), NEGOTIATED) != null;
         return hasAlpn && !"false".equals(System.getProperty("ibid.systemTls")) ? SYSTEM : CONSCRYPT;
     }
 
-    /** The protocol while the handshake still runs. Only a server may ask, since only the JDK tells it. */
+    /**
+     * Returns the protocol while the handshake is still running. Only a server may call this, since only the JDK
+     * supports it.
+     */
     public static @Nullable String negotiating(SSLSocket socket) {
         return (String)
                 OptionalMethod.require(SSLSocket.class.getName(), NEGOTIATING).call(socket);

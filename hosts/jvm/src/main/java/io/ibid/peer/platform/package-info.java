@@ -1,4 +1,4 @@
-/** What differs between JDK 21, JDK 17 and Android. No other package of the SDK asks on which of them it runs. */
+/** The differences between JDK 21, JDK 17 and Android. No other package of the SDK checks on which of them it runs. */
 @NullMarked
 package io.ibid.peer.platform;
 

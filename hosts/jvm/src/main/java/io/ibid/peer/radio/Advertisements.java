@@ -9,8 +9,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Sorts what a radio hears: queues the advertisements of neighbours for the loop, and only counts those of strangers.
- * Thread-safe.
+ * Classifies the advertisements that a radio receives: it queues those of neighbours for the loop, and only counts
+ * those of strangers. Thread-safe.
  */
 final class Advertisements {
     record Heard(int prefix, String handle, int rssi) {}

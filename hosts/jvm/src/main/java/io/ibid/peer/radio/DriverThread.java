@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Makes all calls of one driver, so that a driver that blocks or throws harms only its own radio. Callers state what
- * the radio should do, and this thread applies the latest state. A failure becomes a {@link Problem}, and the radio is
- * reopened after a backoff.
+ * Makes all calls to one driver, so that a driver that blocks or throws harms only its own radio. Callers set the
+ * desired state of the radio, and this thread applies the latest one. A failure becomes a {@link Problem}, and the
+ * radio is reopened after a backoff.
  *
  * <p>Thread-safe. No method blocks.
  */
@@ -63,7 +63,7 @@ final class DriverThread {
         this.listener = listener;
     }
 
-    /** @param adapterFreed the {@link #ended} of the radio that has used the adapter before */
+    /** @param adapterFreed the {@link #ended} latch of the radio that has used the adapter before */
     void start(CountDownLatch adapterFreed) {
         Threads.daemon("ibid-" + kind.transport(), () -> run(adapterFreed)).start();
     }
@@ -87,7 +87,9 @@ final class DriverThread {
         wakeUps.release();
     }
 
-    /** Dials once the present scan mode is in effect. The outcome arrives in time, whatever the driver does. */
+    /**
+     * Dials once the current scan mode is in effect. The future completes within the timeout, even if the driver hangs.
+     */
     CompletableFuture<ByteStream> dial(String handle) {
         CompletableFuture<ByteStream> outcome = new CompletableFuture<>();
         nextDial.set(new Dial(handle, outcome));
@@ -114,7 +116,7 @@ final class DriverThread {
         wakeUps.release();
     }
 
-    /** Opens when the radio is closed. */
+    /** Returns a latch that is released once the radio is closed. */
     CountDownLatch ended() {
         return ended;
     }

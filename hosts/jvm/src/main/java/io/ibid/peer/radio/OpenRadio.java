@@ -24,8 +24,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One radio under one membership. It joins the core's {@link RadioScheduler}, on the loop, to the driver and to TLS.
- * Thread-safe.
+ * One open radio under one membership. It connects the core's {@link RadioScheduler}, which runs on the loop, to the
+ * driver and to TLS. Thread-safe.
  */
 final class OpenRadio {
     private record FailedDial(String address, ConnectionFailure failure) {}
@@ -38,7 +38,7 @@ final class OpenRadio {
     private final DriverThread driver;
     private final RadioScheduler scheduler;
 
-    /** The worst first; null until the driver has reported its condition. */
+    /** The current problems, the worst first; null until the driver has reported its condition. */
     private volatile @Nullable List<Problem> problems;
 
     private volatile @Nullable FailedDial failedDial;
@@ -63,7 +63,7 @@ final class OpenRadio {
                 new RadioScheduler(context.database().chooser(), new Commands(), kind.transport(), kind.profile());
     }
 
-    /** @param adapterFreed what {@link #close} of the previous radio has returned */
+    /** @param adapterFreed the result of the previous radio's {@link #close} */
     void start(CountDownLatch adapterFreed) {
         context.transport().routeRadio(kind.transport(), scheduler::isAddress, scheduler::dial);
         driver.start(adapterFreed);
@@ -73,7 +73,7 @@ final class OpenRadio {
         context.loop().execute(() -> scheduler.setBackground(isInBackground));
     }
 
-    /** Ends this radio's links and no others. The result opens when the driver has closed the radio. */
+    /** Ends this radio's links, and no others. The returned latch is released once the driver has closed the radio. */
     CountDownLatch close() {
         isClosed = true;
         context.loop().execute(this::followCondition);
@@ -82,7 +82,7 @@ final class OpenRadio {
         return driver.ended();
     }
 
-    /** Loop. */
+    /** Starts or stops the scheduler according to the radio's condition. Loop only. */
     private void followCondition() {
         if (!isClosed && stateWith(problems) == State.ON) {
             scheduler.start();
@@ -92,7 +92,10 @@ final class OpenRadio {
         }
     }
 
-    /** A radio that cannot advertise still dials, and one whose scan was refused keeps its links. */
+    /**
+     * Returns the state for these problems. A radio that cannot advertise still dials, and one whose scan was refused
+     * keeps its links.
+     */
     private static State stateWith(@Nullable List<Problem> present) {
         if (present == null) {
             return State.STARTING;

@@ -6,9 +6,9 @@ import io.ibid.peer.transport.Transport;
 import java.util.concurrent.Executor;
 
 /**
- * What a radio uses of its database.
+ * The parts of a database that a radio uses.
  *
- * @param acceptor takes the links that neighbours have dialled
+ * @param acceptor receives the links that neighbours have dialled
  */
 public record RadioContext(
         Database database, Executor loop, Clock clock, Transport transport, Transport.Acceptor acceptor) {}

@@ -65,7 +65,7 @@ final class RadioPipe implements MessagePipe {
         });
     }
 
-    /** TLS announces an orderly end by itself, so the end of the stream is a broken link. */
+    /** Reads the next bytes. TLS signals an orderly end by itself, so the end of the stream means a broken link. */
     @Override
     public byte[] read() throws IOException {
         int count = call(reader, () -> stream.input().read(buffer));
@@ -102,7 +102,7 @@ final class RadioPipe implements MessagePipe {
         return sentBytes.get();
     }
 
-    /** A radio cannot end one direction alone. */
+    /** Does nothing, because a radio cannot end one direction alone. */
     @Override
     public void finish() {}
 

@@ -8,12 +8,12 @@ import java.util.List;
 
 /** The open streams of one radio. Thread-safe. */
 final class RadioStreams {
-    /** A listener sends no more than this before the dialler has answered its challenge. */
+    /** A listener sends no more than this before the dialler has responded to its challenge. */
     private static final int CHALLENGE_BYTES_MAX = 64;
 
     private final RadioKind kind;
     private final List<RadioPipe> open = new ArrayList<>();
-    /** Oldest first. */
+    /** The accepted streams whose dialler has not passed the challenge yet, oldest first. */
     private final List<RadioPipe> unproven = new ArrayList<>();
 
     private long acceptedCount;
@@ -23,7 +23,7 @@ final class RadioStreams {
         this.kind = kind;
     }
 
-    /** The pipe is closed if the radio is. */
+    /** Registers a stream. If the radio is closed, so is the returned pipe. */
     synchronized RadioPipe add(String address, ByteStream stream) {
         RadioPipe pipe = new RadioPipe(kind, address, stream);
         open.removeIf(RadioPipe::isClosed);
@@ -35,8 +35,8 @@ final class RadioStreams {
     }
 
     /**
-     * Strangers who connect and stay silent would fill the adapter, so a new stream displaces the oldest that has
-     * proved nothing.
+     * Registers an accepted stream. Strangers who connect and stay silent would fill the adapter, so a new stream
+     * displaces the oldest unproven one.
      */
     synchronized RadioPipe addAccepted(ByteStream stream) {
         unproven.removeIf(pipe -> pipe.isClosed() || pipe.sentBytes() > CHALLENGE_BYTES_MAX);

@@ -58,12 +58,12 @@ final class RadioTokens {
         }
     }
 
-    /** Whether this peer has several credentials, which take turns in its one advertisement. */
+    /** Whether this peer has several credentials, which alternate in its single advertisement. */
     boolean alternates() {
         return advertised.size() > 1;
     }
 
-    /** A token with a new nonce, under the next credential. */
+    /** Returns a token with a new nonce, under the next credential. */
     synchronized byte[] next() {
         Keys keys = advertised.get(turn);
         turn = (turn + 1) % advertised.size();
@@ -74,7 +74,7 @@ final class RadioTokens {
         return token;
     }
 
-    /** The advertiser's key prefix; empty if the token is a stranger's. */
+    /** Returns the advertiser's key prefix, or an empty result if the token is a stranger's. */
     synchronized OptionalInt read(byte[] token) {
         if (token.length == Radio.ADVERTISEMENT_BYTES) {
             for (Keys keys : recognized) {

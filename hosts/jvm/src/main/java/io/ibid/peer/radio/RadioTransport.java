@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * One kind of radio as a transport of one database. Whatever changes, {@link #reconcile} compares what should run with
- * what does. Nothing is polled, and without a driver there is no thread. Any thread but the loop's.
+ * One kind of radio as a transport of one database. After any change, {@link #reconcile} brings the radio to the
+ * desired state. Nothing is polled, and without a driver there is no thread. Any thread but the loop's.
  */
 public final class RadioTransport {
     private static final Logger log = Logs.of(RadioTransport.class);
 
     private static final long CLOSE_WAIT_MS = 1_000;
 
-    /** A change reopens the radio, and its links resume. */
+    /** The desired state of an open radio. A change reopens the radio, and its links resume. */
     private record Plan(Radio.Driver driver, Radio.Settings settings, Membership membership) {}
 
     private sealed interface Phase {}
@@ -61,7 +61,7 @@ public final class RadioTransport {
         this.membership = membership;
     }
 
-    /** Null returns to the platform's driver. */
+    /** Sets the application's driver. Null returns to the platform's driver. */
     public synchronized void setDriver(Radio.@Nullable Driver own) {
         ownDriver = own;
         driver = null;
@@ -74,7 +74,7 @@ public final class RadioTransport {
         chooseDriver();
     }
 
-    /** The listener hears of each change of the state or the problems, and must not block. */
+    /** Sets the listener for changes of the state or the problems. It must not block. */
     public synchronized void whenConditionChanges(Consumer<RadioStatus> newListener) {
         listener = newListener;
     }
@@ -84,7 +84,7 @@ public final class RadioTransport {
         chooseDriver();
     }
 
-    /** Gives the driver a moment to close the radio, because the process may end next. */
+    /** Stops the radio, and briefly waits for the driver to close it, because the process may end next. */
     public synchronized void stop() {
         isStarted = false;
         chooseDriver();
@@ -106,7 +106,7 @@ public final class RadioTransport {
         reconcile();
     }
 
-    /** Asks for {@link #reconcile} soon. Takes no lock, so any thread may call it. */
+    /** Schedules {@link #reconcile}. It takes no lock, so any thread may call it. */
     public void wakeUp() {
         if (driver != null && isWakingUp.compareAndSet(false, true)) {
             Threads.daemon("ibid-radio-reconcile", this::reconcile).start();

@@ -6,15 +6,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the address from which each token was first heard. A stranger can repeat a neighbour's token from ever new
- * addresses, and would attract nearly all dials. So the origin gets the first dial. The origin may itself be a
- * stranger, or an address that the neighbour has given up, so after a failure the other addresses get every second
- * dial. Not thread-safe.
+ * Remembers the <em>origin</em> of each token: the address from which it was first heard. A stranger can replay a
+ * neighbour's token from ever new addresses, and would attract nearly all dials. So the origin gets the first dial. The
+ * origin may itself be a stranger, or an address that the neighbour no longer uses, so after a failure the other
+ * addresses get every second dial. Not thread-safe.
  */
 final class TokenOrigins {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** @param missedSinceMs since when only other addresses have been heard with the token */
+    /** @param missedSinceMs the time since which the token has been heard only from other addresses */
     private record Origin(int prefix, String handle, long heardMs, long missedSinceMs, boolean hasTurn) {
         boolean isGone(long nowMs) {
             return RadioThreshold.RADIO_ADDRESS_MS.isReachedBy(nowMs - heardMs)

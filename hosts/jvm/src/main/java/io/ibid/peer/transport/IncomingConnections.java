@@ -31,7 +31,7 @@ final class IncomingConnections {
     }
 
     /**
-     * @param listener what has accepted it, for the log
+     * @param listener the name of the listener that has accepted the connection, for the log
      * @param address the remote host and port
      */
     private record Incoming(
@@ -93,7 +93,7 @@ final class IncomingConnections {
                 pipe.transport(), pipe.remoteAddress(), pipe::close, () -> authenticator.acceptRadio(pipe), acceptor));
     }
 
-    /** A TLS handshake runs on a thread of its own, since the caller must accept or read further. */
+    /** Runs a TLS handshake on a separate thread, since the caller must keep accepting or reading. */
     private void startInBackground(Incoming incoming) {
         if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {
             warn(incoming, handshakesMax + " other TLS handshakes are pending");

@@ -28,7 +28,7 @@ final class TcpListener implements Transport.Listener {
     /**
      * Binds the port.
      *
-     * @param onAccepted takes this port's address and each connection
+     * @param onAccepted receives this port's address and each connection
      */
     TcpListener(InetSocketAddress local, BiConsumer<PeerAddress, Socket> onAccepted, Consumer<TcpListener> onClosed)
             throws IOException {
@@ -65,7 +65,10 @@ final class TcpListener implements Transport.Listener {
         }
     }
 
-    /** Too many open files, most likely: others may be freed, so the port stays open. */
+    /**
+     * Pauses after a failed accept, and returns false if interrupted. The likely cause is too many open files, which
+     * may pass, so the port stays open.
+     */
     private boolean pause(IOException failed) {
         log.warn("{}: cannot accept a connection: {}", address, failed.getMessage());
         try {
@@ -86,7 +89,7 @@ final class TcpListener implements Transport.Listener {
             log.warn("{}: cannot close the listening socket: {}", address, failed.getMessage());
         }
         try {
-            // The system frees the port only when the accepting thread has left it.
+            // The system frees the port only once the accepting thread has returned from its call.
             thread.join(CLOSE_MS_MAX);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

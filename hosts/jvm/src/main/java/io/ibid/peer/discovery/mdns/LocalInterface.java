@@ -30,8 +30,8 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
             .thenComparing(InetAddress::getHostAddress);
 
     /**
-     * The interfaces that are up and allowed. Loopback is one of them, so that peers on a machine without a network
-     * find each other.
+     * Returns the interfaces that are up and allowed. They include loopback, so that peers on a machine without a
+     * network find each other.
      */
     static List<LocalInterface> scan(InterfaceFilter filter) {
         try {

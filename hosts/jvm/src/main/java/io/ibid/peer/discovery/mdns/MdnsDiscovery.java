@@ -55,7 +55,7 @@ public final class MdnsDiscovery implements Discovery {
                 .toList();
     }
 
-    /** This is the {@link Discovery.Platform} of the JVM. */
+    /** Starts discovery. This method is the JVM's {@link Discovery.Platform}. */
     public static Discovery start(InterfaceFilter filter, Client client) throws IOException {
         MdnsDiscovery discovery = new MdnsDiscovery(filter, client);
         discovery.thread.start();
@@ -114,8 +114,8 @@ public final class MdnsDiscovery implements Discovery {
     }
 
     /**
-     * After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its
-     * service.
+     * Updates the endpoints to the current interfaces. After sleep every endpoint is replaced, because switches have
+     * expired its multicast membership, and neighbours its service.
      */
     private void scan(long intervalMs) throws IOException {
         long wallMs = System.currentTimeMillis();
@@ -175,7 +175,7 @@ public final class MdnsDiscovery implements Discovery {
         return networks;
     }
 
-    /** Waits for the thread only, so that the goodbyes are sent even if the process ends next. */
+    /** Stops discovery, and waits for its thread, so that the goodbyes are sent even if the process ends next. */
     @Override
     public void close() {
         closed = true;

@@ -53,7 +53,7 @@ final class MdnsEndpoint {
         return sockets.stream().anyMatch(socket -> socket.error() == null);
     }
 
-    /** Sends what is due, and returns when to call again. */
+    /** Sends the packets that are due, and returns when to call again. */
     long sendDue() throws IOException {
         for (byte[] packet : protocol.takeDue(monotonicMs.getAsLong())) {
             multicast(packet);
@@ -82,9 +82,9 @@ final class MdnsEndpoint {
     }
 
     /**
-     * Withdraws the service, through the sockets of {@code sender}: after a change of address only the successor's can
-     * send. If no address has stayed, the service is left to expire, because a goodbye would tell the new network who
-     * this device was on the old one.
+     * Withdraws the service through the sockets of {@code sender}, because after a change of address only the
+     * successor's sockets can send. If all addresses have changed, the service is left to expire, since a goodbye would
+     * reveal the device's old identity to the new network.
      */
     void close(MdnsEndpoint sender) {
         if (!Collections.disjoint(local.addresses(), sender.local.addresses())) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A received mDNS message that may concern Ibid's services. */
 record MdnsMessage(DNSIncoming dns) {
-    /** The name under which a browser asks for all service types (RFC 6763, section 9). */
+    /** The name that a browser queries to list all service types (RFC 6763, section 9). */
     static final String ALL_TYPES = "_services._dns-sd._udp.local.";
 
     private static final String TYPE_SUFFIX = "." + SERVICE_TYPE;
@@ -44,7 +44,10 @@ record MdnsMessage(DNSIncoming dns) {
         return new MdnsMessage(new DNSIncoming(new DatagramPacket(packet, packet.length, source)));
     }
 
-    /** Whether this is the query that peers send. One whose known answers continue in further packets is not. */
+    /**
+     * Whether this is the query that peers send. A query whose known answers continue in further packets does not
+     * count.
+     */
     boolean asksForAllPeers() {
         return !dns.isTruncated()
                 && dns.getQuestions().stream()
@@ -52,7 +55,7 @@ record MdnsMessage(DNSIncoming dns) {
                                 && question.getRecordType() == DNSRecordType.TYPE_PTR);
     }
 
-    /** The names of the services that a query lists as known answers. */
+    /** Returns the names of the services that a query lists as known answers. */
     List<String> knownServices() {
         return dns.getAnswers().stream()
                 .filter(record ->

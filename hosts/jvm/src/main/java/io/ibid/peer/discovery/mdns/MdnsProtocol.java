@@ -19,7 +19,7 @@ final class MdnsProtocol {
     private final MdnsSchedule schedule;
     private boolean hearsItself;
 
-    /** @param onAnnounced gets the announcements and goodbyes of other services */
+    /** @param onAnnounced receives the announcements and goodbyes of other services */
     MdnsProtocol(ServiceRecords records, long nowMs, Random random, Consumer<MdnsMessage.TextRecord> onAnnounced) {
         this.records = records;
         this.onAnnounced = onAnnounced;
@@ -34,7 +34,7 @@ final class MdnsProtocol {
         return schedule.nextEventMs();
     }
 
-    /** The packets that must be multicast now. */
+    /** Returns the packets that must be multicast now. */
     List<byte[]> takeDue(long nowMs) throws IOException {
         List<byte[]> packets = new ArrayList<>();
         cache.expire(nowMs);
@@ -87,7 +87,8 @@ final class MdnsProtocol {
         if (cache.isFresh(records.name(), nowMs) ? records.answersUnknown(query) : records.answers(query)) {
             schedule.requestAnnouncement(nowMs);
         }
-        // It does the work of our own query unless it silences a service that we need to hear (RFC 6762, section 7.3).
+        // This query replaces ours, unless its known answers suppress a service that we need to hear from (RFC 6762,
+        // section 7.3).
         if (query.asksForAllPeers() && query.knownServices().stream().allMatch(name -> cache.isFresh(name, nowMs))) {
             schedule.onQueryHeard(nowMs);
         }

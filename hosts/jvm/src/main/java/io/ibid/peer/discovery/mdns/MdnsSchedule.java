@@ -6,13 +6,13 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 
 /**
- * When to send on one interface. Times are monotonic. Not thread-safe.
+ * Decides when to send on one interface. Times are monotonic. Not thread-safe.
  *
  * <p>A peer queries and announces itself at once, and after 1, 2 and 4 seconds. From then on the peers of a network
- * share their queries, and the interval goes on doubling (RFC 6762, section 5.2). It ends at a minute and not at an
- * hour, because only a query finds the peers behind a switch or an access point that has come back. It is five seconds
- * again when a service has appeared, and for as long as one is {@linkplain ServiceCache overdue}; or more, when many
- * respond.
+ * share their queries, and the interval keeps doubling (RFC 6762, section 5.2). It stops at a minute rather than an
+ * hour, because only a query finds the peers behind a switch or an access point that has come back. It returns to five
+ * seconds when a service has appeared, and for as long as one is {@linkplain ServiceCache overdue}. Many responses
+ * lengthen that interval.
  */
 final class MdnsSchedule {
     private static final long FIRST_QUERY_INTERVAL_MS = 1_000;
@@ -81,12 +81,12 @@ final class MdnsSchedule {
         queryIntervalMs = MDNS_QUERY_INTERVAL_MS.cap(Math.max(2 * queryIntervalMs, FIRST_QUERY_INTERVAL_MS));
     }
 
-    /** Nothing could be sent, as while a new IPv6 address is tentative. The backoff starts again. */
+    /** Restarts the backoff, because nothing could be sent, for example while a new IPv6 address is tentative. */
     void onSendFailed() {
         queryIntervalMs = FIRST_QUERY_INTERVAL_MS;
     }
 
-    /** Another peer's query does the work of ours (RFC 6762, section 7.3). */
+    /** Lets another peer's query replace ours (RFC 6762, section 7.3). */
     void onQueryHeard(long nowMs) {
         if (isShared()) {
             if (nowMs - lastQueryMs >= queryIntervalMs / 2) {
@@ -101,8 +101,8 @@ final class MdnsSchedule {
     }
 
     /**
-     * The service may have responded to a query from behind a switch that has come back, so its peer may not know ours
-     * yet.
+     * Announces and queries again. The new service may have responded from behind a switch that has come back, so its
+     * peer may not know ours yet.
      */
     void onServiceAppeared(long nowMs) {
         requestAnnouncement(nowMs);
@@ -112,7 +112,7 @@ final class MdnsSchedule {
         }
     }
 
-    /** Whether the first queries are over, which nothing replaces or delays. */
+    /** Whether the initial queries are over. Only later queries may be replaced by those of other peers, or delayed. */
     private boolean isShared() {
         return queryIntervalMs >= SHARED_QUERY_INTERVAL_MS;
     }

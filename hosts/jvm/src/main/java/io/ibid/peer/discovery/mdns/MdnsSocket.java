@@ -30,7 +30,7 @@ final class MdnsSocket {
 
     /** RFC 6762, section 11. */
     private static final int HOP_LIMIT = 255;
-    /** So that a flood on one socket does not starve the others, or the timers. */
+    /** This bound keeps a flood on one socket from starving the other sockets and the timers. */
     private static final int PACKETS_PER_TURN = 64;
 
     enum Family {
@@ -71,7 +71,7 @@ final class MdnsSocket {
         this.receiver = receiver;
     }
 
-    /** Why the last multicast failed; null if it was sent. */
+    /** Returns why the last multicast failed, or null if it was sent. */
     @Nullable
     String error() {
         return error;

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * monotonic. Not thread-safe.
  */
 final class ServiceCache {
-    /** Queries repeat the names, so one that is no plain DNS label is not kept. */
+    /** Queries repeat the cached names, so only plain DNS labels are cached. */
     private static final Pattern LABEL = Pattern.compile("[a-z0-9-]{1,63}");
 
     /** A fresh service, with the rest of its TTL. */
@@ -54,7 +54,7 @@ final class ServiceCache {
         return before == null || before.expiresAtMs() <= nowMs;
     }
 
-    /** Drops the services that were searched for long enough. */
+    /** Drops the expired services that were searched for long enough. */
     void expire(long nowMs) {
         entries.values().removeIf(entry -> MDNS_SEARCH_MS.isExceededBy(nowMs - entry.expiresAtMs()));
     }
@@ -64,7 +64,7 @@ final class ServiceCache {
         return entry != null && entry.isFresh(nowMs);
     }
 
-    /** The fresh services, those with the longest TTL first. */
+    /** Returns the fresh services, those with the longest TTL first. */
     List<KnownAnswer> knownAnswers(long nowMs) {
         return entries.entrySet().stream()
                 .filter(entry -> entry.getValue().isFresh(nowMs))
@@ -74,7 +74,7 @@ final class ServiceCache {
                 .toList();
     }
 
-    /** When the first service becomes or became overdue; {@link Long#MAX_VALUE} if there is none. */
+    /** Returns when the first service becomes or became overdue, or {@link Long#MAX_VALUE} if there is none. */
     long firstOverdueAtMs() {
         return entries.values().stream().mapToLong(Entry::overdueAtMs).min().orElse(Long.MAX_VALUE);
     }

@@ -28,7 +28,7 @@ final class ServiceRecords {
     /** RFC 6762, section 6.7. */
     private static final int UNICAST_TTL_SECONDS = 10;
 
-    /** A pointer with the longest name, uncompressed. */
+    /** The size of a pointer record with the longest name, uncompressed. */
     private static final int KNOWN_ANSWER_BYTES_MAX = 112;
 
     private static final int RESPONSE = DNSConstants.FLAGS_QR_RESPONSE | DNSConstants.FLAGS_AA;
@@ -79,7 +79,7 @@ final class ServiceRecords {
     }
 
     /**
-     * Asks for the services of all peers, except for as many of the known ones as one packet can list (RFC 6762,
+     * Returns a query for the services of all peers. It lists as many known answers as fit into one packet (RFC 6762,
      * section 7.1).
      */
     byte[] query(List<ServiceCache.KnownAnswer> known) throws IOException {
@@ -101,7 +101,7 @@ final class ServiceRecords {
         return announcement;
     }
 
-    /** Withdraws the service. */
+    /** Returns the packet that withdraws the service. */
     byte[] goodbye() {
         return goodbye;
     }
@@ -130,7 +130,7 @@ final class ServiceRecords {
                 .anyMatch(known -> known.equals(record) && known.getTTL() >= TTL_SECONDS / 2);
     }
 
-    /** The response to an ordinary DNS client, such as {@code dig}, which expects its id and questions back. */
+    /** Returns the response to an ordinary DNS client, such as {@code dig}, which expects its id and questions back. */
     byte[] unicastResponse(MdnsMessage query) throws IOException {
         DNSOutgoing response = new DNSOutgoing(RESPONSE, false);
         response.setId(query.dns().getId());

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** Ibid's GATT service. Nothing in it needs pairing, or tells one device from another. */
+/** Ibid's GATT service. Nothing in it needs pairing, or identifies a device. */
 public final class GattProfile {
     /** Names the service, and the service data of an advertisement. */
     public static final UUID SERVICE = UUID.fromString("d0b16130-0d64-4824-8621-bbb52a7aa7c2");
@@ -33,8 +33,8 @@ public final class GattProfile {
     }
 
     /**
-     * A device has one service for each database of each app. The present advertisement tells a dialler which one it
-     * has heard.
+     * Encodes the characteristic {@link #INFO}. A device has one service for each database of each app, so it includes
+     * the current advertisement, by which a dialler finds the service that it has heard.
      */
     public static byte[] info(int psm, byte[] advertisement) {
         return ByteBuffer.allocate(INFO_BYTES + advertisement.length)

@@ -39,7 +39,8 @@ public final class GattStream {
     private static final int PIECE_BYTES_MAX = 500;
 
     /**
-     * A fifth of a second on a usual link. Both ends derive their first credit from it, so it is part of the protocol.
+     * The window of flow control, about a fifth of a second on a usual link. Both ends derive their first credit from
+     * it, so it is part of the protocol.
      */
     private static final int WINDOW_BYTES = 4_000;
 
@@ -79,7 +80,7 @@ public final class GattStream {
     private final Condition changed = lock.newCondition();
     private final Queue<byte[]> unread = new ArrayDeque<>();
 
-    /** By sequence, at most 127 ahead of the next one. */
+    /** The pieces that have arrived out of order, by sequence number. They are at most 127 ahead of the next one. */
     private final Map<Byte, Piece> early = new HashMap<>();
 
     private Phase phase = new Open();
@@ -98,13 +99,15 @@ public final class GattStream {
         this.credit = windowPieces;
     }
 
-    /** The dialler's end. The driver routes the notifications to {@link #receive}, and then calls {@link #open}. */
+    /**
+     * Creates the dialler's end. The driver routes the notifications to {@link #receive}, and then calls {@link #open}.
+     */
     public static GattStream forDialler(int mtu, Carrier carrier) {
         int pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(PIECE_BYTES_MAX, mtu - ATT_HEADER_BYTES));
         return new GattStream(carrier, (short) new SecureRandom().nextInt(), pieceBytes, 0);
     }
 
-    /** The listener's end, or null unless the piece opens a stream. */
+    /** Creates the listener's end, or returns null unless the piece opens a stream. */
     public static @Nullable GattStream accept(byte[] bytes, Carrier carrier) {
         Piece piece = Piece.parse(bytes);
         if (piece == null || piece.kind() != Kind.OPEN || piece.sequence() != 0 || piece.payload().length < 2) {
@@ -127,7 +130,7 @@ public final class GattStream {
         return output;
     }
 
-    /** Ignores the pieces of other channels. Does not block. */
+    /** Handles a received piece, and ignores those of other channels. Does not block. */
     public void receive(byte[] bytes) {
         Piece piece = Piece.parse(bytes);
         if (piece == null || piece.channel() != channel) {
@@ -163,7 +166,7 @@ public final class GattStream {
         end(new Closed());
     }
 
-    /** As {@link #close}, but reads and writes then fail with the cause. */
+    /** Like {@link #close}, but reads and writes then fail with the cause. */
     public void fail(String cause) {
         end(new Failed(cause));
     }
@@ -184,7 +187,10 @@ public final class GattStream {
         }
     }
 
-    /** A listener cannot always end the connection that a dialler holds, so the remote end is told first. */
+    /**
+     * Sends CLOSE and disconnects. A listener cannot always end the connection that a dialler holds, so the remote end
+     * must be notified.
+     */
     private void disconnect() {
         try {
             send(Kind.CLOSE, 0, NO_PAYLOAD);
@@ -284,7 +290,9 @@ public final class GattStream {
             return count;
         }
 
-        /** A failure ends the stream, and the reader learns of it after the bytes that have arrived. */
+        /**
+         * Sends credit. A failure ends the stream, which the reader notices after the bytes that have already arrived.
+         */
         private void grant() {
             try {
                 send(Kind.CREDIT, ungrantedPieces, NO_PAYLOAD);

@@ -1,6 +1,6 @@
 /**
- * What the Bluetooth LE drivers share: the {@link io.ibid.peer.radio.gatt.GattProfile}, and a stream for links without
- * an L2CAP channel.
+ * The code that the Bluetooth LE drivers share: the {@link io.ibid.peer.radio.gatt.GattProfile}, and a stream for links
+ * without an L2CAP channel.
  */
 @NullMarked
 package io.ibid.peer.radio.gatt;

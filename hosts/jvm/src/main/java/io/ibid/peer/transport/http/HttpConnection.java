@@ -165,8 +165,8 @@ public final class HttpConnection implements Closeable {
     }
 
     /**
-     * Runs blocking calls of this connection on an I/O thread, since neither a name lookup nor a read heeds a deadline
-     * or an interrupt. Closes the connection unless they succeed.
+     * Runs blocking calls of this connection on an I/O thread, since neither a name lookup nor a read respects a
+     * deadline or an interrupt. Closes the connection unless the calls succeed.
      *
      * @return null if they took too long; see {@link InflowMeter#awaitInTime}
      */

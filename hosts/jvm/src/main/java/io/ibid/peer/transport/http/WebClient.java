@@ -18,7 +18,7 @@ public final class WebClient {
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private boolean isUsed;
     private boolean isClosed;
-    /** Null: the system's CAs. */
+    /** The trusted CAs, or null for the system's. */
     private volatile @Nullable SSLContext trust;
 
     private volatile long routingHint;
@@ -57,7 +57,10 @@ public final class WebClient {
         return own == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : own.getSocketFactory();
     }
 
-    /** A login is valid only at the server that has issued it, so a load balancer needs the hint on every request. */
+    /**
+     * Adds the common headers. A login is valid only at the server that has issued it, so a load balancer needs the
+     * routing hint on every request.
+     */
     void addHeaders(Map<String, String> headers) {
         headers.put("User-Agent", "Ibid/" + Release.VERSION);
         long hint = routingHint;

@@ -12,14 +12,14 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a byte stream into frames: a big-endian length of four bytes, then as many bytes. A small buffer takes a whole
- * small frame in one read; the body of a large one is read straight into its array, so that an idle link keeps half a
- * kilobyte. One thread.
+ * Splits a byte stream into frames, each of which follows its length in four big-endian bytes. A small buffer receives
+ * a small frame in one read. The body of a large frame is read straight into its array, so that an idle link keeps only
+ * half a kilobyte. One thread.
  */
 final class FrameStream {
     static final int HEADER_BYTES = 4;
 
-    // What other protocols begin with, read as a frame length: "HTTP", and the first two bytes of two kinds of TLS
+    // The first bytes of other protocols, read as a frame length: "HTTP", and the first two bytes of two kinds of TLS
     // record.
     private static final int HTTP_RESPONSE = 0x48545450;
     private static final int TLS_ALERT = 0x1503;
@@ -35,7 +35,7 @@ final class FrameStream {
         this.in = in;
     }
 
-    /** The next frame, or null when the stream ended between two frames. */
+    /** Returns the next frame, or null if the stream has ended between two frames. */
     byte @Nullable [] next() throws IOException {
         while (end - start < HEADER_BYTES) {
             if (!fill()) {

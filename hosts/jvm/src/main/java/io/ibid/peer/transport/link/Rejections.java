@@ -5,7 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_REJECTIONS;
 import java.util.LinkedHashSet;
 
 /**
- * Remembers which clients were rejected for which cause, so that a client that keeps retrying causes one warning.
+ * Remembers which clients were rejected for which cause, so that a client that keeps retrying causes only one warning.
  * Thread-safe.
  */
 public final class Rejections {

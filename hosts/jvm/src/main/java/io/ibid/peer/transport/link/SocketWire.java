@@ -16,10 +16,10 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Frames over a TCP or TLS socket, each behind its length. */
+/** Carries frames over a TCP or TLS socket, each prefixed by its length. */
 public final class SocketWire implements Wire {
 
-    /** Arrays for much that is sent at once, shared by all connections; for little a new one costs less. */
+    /** A pool of buffers for large writes, shared by all connections. For a small write, a new array is cheaper. */
     private static final Queue<byte[]> LARGE = new ArrayBlockingQueue<>(4);
 
     private final Socket plain;
@@ -32,13 +32,14 @@ public final class SocketWire implements Wire {
     private final FrameStream frames;
 
     /**
-     * What lies below the socket.
+     * Describes the connection below the socket.
      *
-     * @param isConfigured whether this side dialled a configured address; only there a claim to be a server is believed
+     * @param isConfigured whether this side dialled a configured address. Only then is the remote peer's claim to be a
+     *     server believed
      */
     record Path(String remoteAddress, String transport, LinkProfile profile, boolean isConfigured) {}
 
-    /** Without TLS. */
+    /** Creates a wire without TLS. */
     SocketWire(Socket plain, Path path) throws IOException {
         this.plain = plain;
         this.socket = plain;
@@ -116,8 +117,8 @@ public final class SocketWire implements Wire {
     }
 
     /**
-     * Closes the plain socket: closing a TLS socket waits for a writer that is blocked on a remote peer that does not
-     * read.
+     * Closes the plain socket. Closing the TLS socket would wait for a writer, which may be blocked by a remote peer
+     * that does not read.
      */
     @Override
     public void close() throws IOException {

@@ -4,20 +4,20 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Inflow;
 import io.ibid.peer.transport.stream.MessagePipe;
 
-/** A connection whose messages are frames, and what it knows of who is at the other end. */
+/** A connection whose messages are frames, and which can authenticate its remote peer. */
 public interface Wire extends MessagePipe {
-    /** The bytes on the network that a frame of this length took. */
+    /** Returns the bytes that this frame took on the network. */
     long bytesOf(byte[] frame);
 
     /** See {@link io.ibid.core.env.Link#inflow}. Loop only. */
     Inflow inflow();
 
-    /** What the greeting shows the remote peer; empty: nothing. */
+    /** Returns the credential that HELLO presents to the remote peer; empty for none. */
     default byte[] credential() {
         return new byte[0];
     }
 
-    /** The remote peer does not accept what {@link #credential} shows. Must not block. */
+    /** Reports that the remote peer has rejected the {@link #credential}. Must not block. */
     default void credentialRefused() {}
 
     /**

@@ -36,20 +36,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A connection as the core sees it. A reading thread, and a writing one as long as there is something to write, move
- * frames; the methods of {@link Link} and all calls of the handler are on the loop.
+ * A connection as the core sees it. A reading thread receives frames, and a writing thread exists for as long as frames
+ * are queued. The methods of {@link Link}, and all calls of the handler, run on the loop.
  *
- * <p>Threads are virtual where the platform has them. But a process dials few remote peers, and a change that comes
- * from one of them should not wait until one thread after another has woken: a platform thread reads there, which the
- * system wakes itself and which may borrow the loop.
+ * <p>Threads are virtual where the platform has them, except for the reader of a dialled link. A process dials few
+ * remote peers, and their changes should not wait for several threads to wake in turn. So a platform thread reads
+ * there, which the system wakes directly and which may borrow the loop.
  *
- * <p>Both directions are bounded. What the core queues beyond {@code LINK_SEND_QUEUE_BYTES} shows a remote peer that
- * does not read: the link is cut. Frames that the loop has not taken yet stop the reading thread at
- * {@code LINK_RECEIVE_QUEUE_BYTES}, and so, by TCP, the remote peer.
+ * <p>Both directions are bounded. If the core queues more than {@code LINK_SEND_QUEUE_BYTES}, the remote peer is not
+ * reading, and the link is cut. If the frames that wait for the loop reach {@code LINK_RECEIVE_QUEUE_BYTES}, the
+ * reading thread stops, and TCP then stops the remote peer.
  *
- * <p>Closing is in an order that lets the last frame (an ERROR, usually) arrive: write what is queued, end our stream,
- * read until the remote peer ends its own, only then close. A socket closed with unread bytes would reset the
- * connection and take that frame with it.
+ * <p>The order of closing lets the last frame arrive, which is usually an ERROR: write the queued frames, end our
+ * stream, read until the remote peer ends its own, and only then close. Closing a socket with unread bytes would reset
+ * the connection and lose that frame.
  */
 final class WireLink implements Link {
     private static final Logger log = Logs.of(WireLink.class);
@@ -78,17 +78,17 @@ final class WireLink implements Link {
     private boolean closing;
     private volatile @Nullable String reason;
     private volatile @Nullable Remote remote;
-    /** Closed while reading is paused. */
+    /** Blocks the reader while reading is paused. */
     private volatile CountDownLatch readable = new CountDownLatch(0);
 
-    /** @param metadata what the identity service says about the peer */
+    /** @param metadata the identity service's metadata about the peer */
     record Remote(PeerKey key, Value.Struct metadata) {}
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Outgoing(byte[] frame, boolean compressible) {}
 
     /**
-     * @param soon as {@code loop}, but may run a task at once in the calling thread, which must be a platform thread
+     * @param soon like {@code loop}, but may run a task at once on the calling thread, which must be a platform thread
      */
     WireLink(
             Wire wire, boolean dialler, Executor loop, Executor soon, Rejections rejections, Consumer<WireLink> onEnd) {
@@ -101,7 +101,7 @@ final class WireLink implements Link {
         this.onEnd = onEnd;
     }
 
-    /** Begins to read and write; the handler is told everything from now on. On the loop, once. */
+    /** Starts reading and writing, and passes all further events to the handler. Call it once, on the loop. */
     void start(Handler receiver) {
         handler = receiver;
         String name = "ibid-read-" + remoteAddress;
@@ -130,7 +130,10 @@ final class WireLink implements Link {
         }
     }
 
-    /** An idle link has no writing thread, whose stack would take more than all that the link keeps. */
+    /**
+     * Queues a frame, and starts a writer if needed. An idle link has no writing thread, whose stack would be larger
+     * than the rest of the link.
+     */
     private void enqueue(Outgoing next) {
         queue.add(next);
         startWriter();
@@ -223,7 +226,7 @@ final class WireLink implements Link {
         return grant.encode();
     }
 
-    /** Null until the remote peer is authenticated. Any thread. */
+    /** Returns the remote peer, or null until it is authenticated. Any thread. */
     @Nullable
     Remote remote() {
         return remote;
@@ -272,7 +275,7 @@ final class WireLink implements Link {
         }
     }
 
-    /** Writes all that waits; false when the end was among it. */
+    /** Writes all queued frames. Returns false if it has reached the end marker. */
     @SuppressWarnings("ReferenceEquality") // the end is one object
     private boolean writeQueued() throws IOException {
         List<byte[]> gathered = new ArrayList<>();
@@ -304,7 +307,10 @@ final class WireLink implements Link {
         return queue.peek() == END ? null : queue.poll();
     }
 
-    /** A session sends its HELLO before it becomes the handler. */
+    /**
+     * Returns whether to report a drained queue. A session sends its HELLO before it becomes the handler, so a missing
+     * handler counts as waiting.
+     */
     private boolean awaitsDrain() {
         Handler current = handler;
         return current == null || current.awaitsDrain();
@@ -341,7 +347,7 @@ final class WireLink implements Link {
         }
     }
 
-    /** The failures of a dialled link are reported by its dialer. */
+    /** Warns of an invalid frame on an accepted link. The failures of a dialled link are reported by its dialer. */
     private void warnOfInvalidFrame(String cause) {
         String host = remoteAddress.substring(0, Math.max(0, remoteAddress.lastIndexOf(':')));
         if (!dialler && rejections.isNew(host, cause)) {
@@ -361,7 +367,10 @@ final class WireLink implements Link {
         });
     }
 
-    /** Only waits, so that a remote peer that does not read cannot keep the link open. */
+    /**
+     * Waits a bounded time for the orderly close, and then cuts the link, so that a remote peer that does not read
+     * cannot keep it open.
+     */
     private void closeInOrder() {
         try {
             if (await(written, LINK_FLUSH_MS)) {

@@ -35,8 +35,8 @@ public record CustomTransport(String name, LinkProfile profile, Opener opener) {
     }
 
     /**
-     * The address under which the core dials it. Both ends dial, and {@link StreamLine} decides which of them counts as
-     * the dialler.
+     * Returns the address under which the core dials this transport. Both ends dial, and {@link StreamLine} decides
+     * which of them counts as the dialler.
      */
     public String address() {
         return PREFIX + name;

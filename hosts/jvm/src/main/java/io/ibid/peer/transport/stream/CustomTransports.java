@@ -26,7 +26,7 @@ public final class CustomTransports {
         }
     }
 
-    /** Its stream is closed when its address is no longer dialled. */
+    /** Removes a transport. Its stream is closed once its address is no longer dialled. */
     public synchronized void remove(CustomTransport transport) {
         transports.remove(transport.address(), transport);
     }
@@ -39,7 +39,7 @@ public final class CustomTransports {
         return transports.containsKey(address);
     }
 
-    /** Closes the streams of all other addresses. */
+    /** Sets the addresses that are being dialled, and closes the streams of all others. */
     public synchronized void onDialling(Collection<String> addresses) {
         dialled = List.copyOf(addresses);
         lines.forEach((address, line) -> {

@@ -38,8 +38,8 @@ public final class ForwardProxy {
     private ForwardProxy() {}
 
     /**
-     * Lets the JDK send a password for a tunnel, if the user has given the JVM one and has not decided this. Call it
-     * early.
+     * Lets the JDK send a password for a tunnel, if the user has configured a password and has not set the property.
+     * Call it early.
      */
     public static void allowConfiguredPassword() {
         boolean hasPassword = fromProperties("https") != null || fromProperties("http") != null;
@@ -49,9 +49,9 @@ public final class ForwardProxy {
     }
 
     /**
-     * Adds the header to a request, if that passes a proxy whose password is known.
+     * Adds the header to a request that passes through a proxy whose password is known.
      *
-     * @param url of the scheme http, https, ws or wss
+     * @param url a URL with the scheme http, https, ws or wss
      */
     public static void authorize(URI url, BiConsumer<String, String> headers) {
         URI target = asHttp(url);
@@ -65,8 +65,8 @@ public final class ForwardProxy {
     }
 
     /**
-     * As {@link #authorize} for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has allowed
-     * Basic there.
+     * Like {@link #authorize}, for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has
+     * allowed Basic for tunnels.
      */
     public static void authorizeTunnel(URI url, BiConsumer<String, String> headers) {
         allowConfiguredPassword();
@@ -75,7 +75,10 @@ public final class ForwardProxy {
         }
     }
 
-    /** As {@link #authorize} for a plain request that the proxy forwards, unless the user has forbidden Basic there. */
+    /**
+     * Like {@link #authorize}, for a plain request that the proxy forwards, unless the user has forbidden Basic for
+     * those.
+     */
     public static void authorizeForwarding(URI url, BiConsumer<String, String> headers) {
         if (allowsBasic(DISABLED_FOR_FORWARDING, "")) {
             authorize(url, headers);
@@ -104,7 +107,7 @@ public final class ForwardProxy {
         return URI.create(url.toString().replaceFirst("^ws", "http"));
     }
 
-    /** The JVM's HTTP proxy for a URL; null for none. */
+    /** Returns the JVM's HTTP proxy for a URL, or null if there is none. */
     public static @Nullable InetSocketAddress proxyFor(URI target) {
         ProxySelector selector = ProxySelector.getDefault();
         List<Proxy> proxies = selector == null ? List.of() : selector.select(asHttp(target));

@@ -30,7 +30,7 @@ public final class InflowMeter {
         return new Inflow(bytes, msSince(lastByteNs));
     }
 
-    /** Counts what is read from a socket's stream. Closing the result leaves the socket open. */
+    /** Returns a stream that counts the bytes read from a socket's stream. Closing it leaves the socket open. */
     public InputStream counting(InputStream socket) {
         return new FilterInputStream(socket) {
             @Override
@@ -62,7 +62,7 @@ public final class InflowMeter {
         return awaitInTime(handshake, limitMs, 100);
     }
 
-    /** @param percent of the limit, for a kind of link that may stall for longer */
+    /** @param percent scales the limit, for a kind of link that may stall for longer */
     public boolean awaitInTime(CompletableFuture<?> handshake, Threshold limitMs, int percent)
             throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
@@ -78,7 +78,7 @@ public final class InflowMeter {
         return true;
     }
 
-    /** How much of its time limit a handshake that began with this meter has used. */
+    /** Returns how much of its time limit a handshake that began with this meter has used. */
     public long spentMs() {
         long extensionMs = HANDSHAKE_EXTENSION_MS.cap(Inflow.transferMs(bytes));
         return Math.max(msSince(lastByteNs), msSince(startNs) - extensionMs);

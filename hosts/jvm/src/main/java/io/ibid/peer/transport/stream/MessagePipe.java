@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection that carries whole messages in both directions. Blocking: one thread reads, another writes, any thread
- * closes.
+ * A connection that carries whole messages in both directions. Its calls block. One thread reads, another writes, and
+ * any thread may close it.
  */
 public interface MessagePipe {
     /**
@@ -21,10 +21,10 @@ public interface MessagePipe {
      */
     long write(List<byte[]> messages) throws IOException;
 
-    /** The next message; null when the remote side has ended its direction between two messages. */
+    /** Returns the next message, or null if the remote side has ended its direction between two messages. */
     byte @Nullable [] read() throws IOException;
 
-    /** Ends our direction behind what was written. The other direction may continue. */
+    /** Ends our direction after the written messages. The other direction may continue. */
     void finish() throws IOException;
 
     /** Ends both directions at once, also for a thread that is reading or writing. Idempotent. */
@@ -32,7 +32,7 @@ public interface MessagePipe {
 
     boolean isClosed();
 
-    /** The remote side's address, for messages. */
+    /** Returns the remote side's address, for log and error messages. */
     String remoteAddress();
 
     /** See {@link io.ibid.core.env.Link#transport}. */

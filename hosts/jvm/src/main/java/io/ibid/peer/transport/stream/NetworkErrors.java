@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Names the cause of a network failure. The JDK often wraps it in an exception without a message. One cause always gets
- * the same text, because a failure is logged again when its text changes.
+ * Classifies and describes network failures, whose cause the JDK often wraps in an exception without a message. One
+ * cause always gets the same description, because a failure is logged again when its description changes.
  */
 public final class NetworkErrors {
     private static final Logger log = Logs.of(NetworkErrors.class);
 
-    /** Whether a close arrives as the end of the stream or as a reset is a matter of timing, so both get this text. */
+    /** Timing decides whether a close arrives as the end of the stream or as a reset, so both get this description. */
     public static final String CLOSED_BY_REMOTE = "closed by the remote peer";
 
     public static final String CLOSED_DURING_TLS = "the connection was closed during the TLS handshake";
@@ -84,7 +84,7 @@ public final class NetworkErrors {
                         Kind.NOT_A_PEER,
                         "the remote side denied the TLS handshake; if this is a peer port, connect to it by HOST:PORT and not by a URL");
             }
-            // The JDK has several strings for a close during the handshake, and may wrap the end of the stream.
+            // The JDK has several messages for a close during the handshake, and may wrap the end of the stream.
             return lowerCase.startsWith("remote host ") || find(failure, EOFException.class) != null
                     ? new ConnectionFailure(Kind.ABANDONED, CLOSED_DURING_TLS)
                     : new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);

@@ -7,17 +7,17 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * Where a peer listens or is dialled: {@code HOST:PORT}, an IPv6 host in brackets.
+ * The address at which a peer listens or is dialled: {@code HOST:PORT}, with an IPv6 host in brackets.
  *
  * @param host a name or a literal address, without brackets
- * @param port 0 to 65535; 0 only for listening: any free port
+ * @param port from 0 to 65535. Only a listener may use 0, which means any free port
  */
 public record PeerAddress(String host, int port) {
 
-    /** The port that peers use unless told otherwise. */
+    /** The default port of peers. */
     public static final int PORT = 4040;
 
-    /** Reads {@code HOST:PORT}; {@code validation/invalid} names what is wrong with any other text. */
+    /** Parses {@code HOST:PORT}. Any other string fails with {@code validation/invalid}, which gives the reason. */
     public static PeerAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         boolean bracketed = text.startsWith("[");
@@ -46,11 +46,11 @@ public record PeerAddress(String host, int port) {
     }
 
     /**
-     * The socket address, if it stands for this machine alone. Blocks while the name is resolved.
+     * Resolves the address, which must be a loopback address. Blocks while the name is resolved.
      *
-     * @throws IbidException {@code transport/identity-required} for every other address: remote peers there could be
-     *     anybody
-     * @throws UnknownHostException when the name has no address
+     * @throws IbidException {@code transport/identity-required} for any other address, because remote peers there would
+     *     not be authenticated
+     * @throws UnknownHostException if the name has no address
      */
     public InetSocketAddress resolveLoopback() throws UnknownHostException {
         InetAddress address = InetAddress.getByName(host);
@@ -64,7 +64,7 @@ public record PeerAddress(String host, int port) {
         return new InetSocketAddress(address, port);
     }
 
-    /** The socket address. Blocks while the name is resolved. */
+    /** Resolves the address. Blocks while the name is resolved. */
     public InetSocketAddress resolve() throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByName(host), port);
     }

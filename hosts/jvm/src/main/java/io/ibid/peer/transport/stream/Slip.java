@@ -47,7 +47,7 @@ final class Slip {
         return out.toByteArray();
     }
 
-    /** The next packet, which is never empty; null at the end of the stream. */
+    /** Returns the next packet, which is never empty, or null at the end of the stream. */
     byte @Nullable [] next() throws IOException {
         int length = 0;
         boolean isEscaped = false;

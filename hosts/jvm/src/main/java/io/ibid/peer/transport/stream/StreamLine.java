@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries one connection after another over an open byte stream. A serial line stays open when a peer restarts, and has
- * no dialling end, so connections are made in packets; see docs/internals/wire.md. Thread-safe.
+ * no dialling end, so connections are established by packets; see docs/internals/wire.md. Thread-safe.
  *
  * <p>An end that wants a connection draws a nonce, and repeats it in SYN packets until a SYN of the other end echoes
- * it. So packets that an earlier process has left on the line make no connection, and a SYN with a new nonce shows that
- * the other end has started over. TLS above this class detects lost and damaged bytes.
+ * it. So packets that an earlier process has left on the line establish no connection, and a SYN with a new nonce shows
+ * that the other end has restarted. TLS above this class detects lost and damaged bytes.
  *
- * <p>Only the line's own threads touch the application's streams. They are platform threads, since such streams often
- * block in native code, and no other thread waits for a call that cannot be interrupted.
+ * <p>Only the line's own threads use the application's streams. They are platform threads, since such streams often
+ * block in native code. So no other thread waits in a call that cannot be interrupted.
  */
 public final class StreamLine {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -48,7 +48,7 @@ public final class StreamLine {
 
     private sealed interface Phase {}
 
-    /** Packets are ignored. */
+    /** There is no connection, and packets are ignored. */
     private record Idle() implements Phase {}
 
     private record Connecting(long nonce) implements Phase {}
@@ -130,7 +130,7 @@ public final class StreamLine {
         }
     }
 
-    /** Tells the other end, and closes the stream in the background. Idempotent. */
+    /** Notifies the other end, and closes the stream in the background. Idempotent. */
     public void close(String cause) {
         lock.lock();
         try {
@@ -202,7 +202,7 @@ public final class StreamLine {
         }
     }
 
-    /** Null once the line has ended and all is written. */
+    /** Waits for the next packet to write. Returns null once the line has ended and all packets are written. */
     private byte @Nullable [] takeOutgoing() throws IOException {
         lock.lock();
         try {
@@ -292,12 +292,12 @@ public final class StreamLine {
         return new InterruptedIOException("interrupted");
     }
 
-    /** One connection on the line. It is closed as soon as it is no longer the line's present one. */
+    /** One connection on the line. It is closed as soon as it is no longer the line's current one. */
     public final class Connection implements MessagePipe {
         private final long nonce;
         private final long remoteNonce;
 
-        /** DATA packets, and at last a FIN, which is never removed. */
+        /** The received DATA packets, and finally a FIN, which is never removed. */
         private final Queue<byte[]> incoming = new ArrayDeque<>();
 
         private Connection(long nonce, long remoteNonce) {
@@ -305,7 +305,7 @@ public final class StreamLine {
             this.remoteNonce = remoteNonce;
         }
 
-        /** True at exactly one end. */
+        /** Returns true at exactly one of the two ends. */
         public boolean isDialler() {
             return nonce < remoteNonce;
         }

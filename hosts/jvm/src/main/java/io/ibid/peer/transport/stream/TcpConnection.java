@@ -17,7 +17,8 @@ public final class TcpConnection {
     }
 
     /**
-     * The connection that another server has accepted from {@code remote}, and whose bytes it passes through the pipe.
+     * Wraps a connection that another server has accepted from {@code remote}, and whose bytes it forwards through the
+     * pipe.
      */
     public static TcpConnection carriedBy(MessagePipe pipe, InetSocketAddress remote) {
         try {

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * and the retirement of the previous one. The first authority is in a file. From the first rotation on, one entry of
  * the local state has them all, so that each step is atomic and reaches every server of a cluster. Immutable.
  *
- * @param generation of the current authority, which is the number of rotations
- * @param previous null outside an overlap
+ * @param generation the current authority's generation, which is the number of rotations
+ * @param previous the authority before the current one; null outside an overlap
  * @param crossCertificates each authority's key, signed by its predecessor; the newest first
- * @param rotatedAt null before the first rotation
+ * @param rotatedAt the time of the last rotation; null before the first one
  */
 public record Authorities(
         int generation,
@@ -43,7 +43,7 @@ public record Authorities(
     /** With the listener's own certificate, this is the longest chain that the JDK accepts. */
     private static final int CROSS_CERTIFICATES_MAX = 9;
 
-    /** The state before any rotation. */
+    /** Returns the state before any rotation. */
     public static Authorities of(CertificateAuthority first) {
         return new Authorities(0, first, null, List.of(), null);
     }
@@ -79,7 +79,7 @@ public record Authorities(
         }
     }
 
-    /** The entry of the local state, which holds private keys. */
+    /** Encodes the entry of the local state, which holds private keys. */
     public Value encode() {
         if (rotatedAt == null) {
             throw new AssertionError("the first authority belongs in its file");
@@ -112,7 +112,7 @@ public record Authorities(
         return new Authorities(generation, current, null, crossCertificates, rotatedAt);
     }
 
-    /** The authority that every valid login trusts. It signs revocations and versions. */
+    /** Returns the authority that every valid login trusts. It signs revocations and versions. */
     public CertificateAuthority oldest() {
         return previous == null ? current : previous;
     }
@@ -121,7 +121,7 @@ public record Authorities(
         return previous == null ? generation : generation - 1;
     }
 
-    /** See {@link CertificateAuthority#issue}. The credential holds for peers that trust either authority. */
+    /** See {@link CertificateAuthority#issue}. The credential is valid for peers that trust either authority. */
     public PeerCredential issue(PeerKey peer, Grant grant) {
         return issue(peer, grant, null);
     }
@@ -132,9 +132,10 @@ public record Authorities(
     }
 
     /**
-     * What the server shows to peers. A rotation cannot replace its peer key, which is its name, and earlier backups
-     * hold that key. So from the first rotation on, the server authenticates with a <em>link key</em> that is never
-     * stored. It keeps a certificate of its peer key for peers of release 0.2.0, which later releases reject.
+     * Returns the identity that the server presents to peers. A rotation cannot replace the server's peer key, which is
+     * its name, and earlier backups hold that key. So from the first rotation on, the server authenticates with a
+     * <em>link key</em> that is never stored. It keeps a certificate of its peer key for peers of release 0.2.0. Later
+     * releases reject that certificate.
      */
     public Identity serverIdentity(PeerKey server, Identity.Mode mode) {
         if (generation == 0) {
@@ -156,7 +157,7 @@ public record Authorities(
     }
 
     /**
-     * See {@link CertificateAuthority#issueForHosts}. The chain also holds for clients that trust only an earlier
+     * See {@link CertificateAuthority#issueForHosts}. The chain is also valid for clients that trust only an earlier
      * authority.
      */
     public HostCertificate issueForHosts(Collection<String> hosts, Instant from, Instant until) {

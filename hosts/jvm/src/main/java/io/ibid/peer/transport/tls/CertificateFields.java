@@ -19,7 +19,7 @@ final class CertificateFields {
     private final byte[] signedPart;
     private final PeerKey publicKey;
 
-    /** @throws MalformedException unless the text has a certificate with a P-256 key */
+    /** @throws MalformedException unless the string has a certificate with a P-256 key */
     CertificateFields(String pem) {
         try {
             List<byte[]> blocks = PemBlocks.read(PemBlocks.CERTIFICATE, pem);

@@ -14,18 +14,18 @@ import java.util.zip.CRC32;
 import javax.crypto.SecretKey;
 
 /**
- * Makes a dialler prove a discovery secret before the listener answers its ClientHello, because TLS shows the
- * listener's certificate to anybody. The challenge and the response look like TLS records of application data, but TLS
- * does not see them.
+ * Makes a dialler prove a discovery secret before the listener responds to its ClientHello, because TLS reveals the
+ * listener's certificate to any client. The challenge and the response look like TLS records of application data, but
+ * TLS does not see them.
  *
  * <p>The response is an HMAC of the challenge and the ClientHello. The nonce prevents a replay. The ClientHello holds
- * the dialler's key share, so a stranger who relays the challenge to a member cannot decrypt what follows. See
- * docs/internals/wire.md.
+ * the dialler's key share, so a stranger who relays the challenge to a member cannot decrypt the rest of the handshake.
+ * See docs/internals/wire.md.
  */
 final class Challenge {
     /**
-     * The dialler offers this by ALPN to say that it can respond. No listener selects it, and those of releases up to
-     * 0.2.0 ignore it.
+     * The dialler offers this by ALPN to signal that it can respond. No listener selects it, and those of releases up
+     * to 0.2.0 ignore it.
      */
     static final String PROTOCOL = "ibid-challenge";
 
@@ -37,7 +37,7 @@ final class Challenge {
     private static final short VERSION = 0x0303;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** What the listener asks for. The ordinal is on the wire. */
+    /** The secret that the listener demands. The ordinal is on the wire. */
     enum Secret {
         OF_SHARED_KEY,
         OF_LOGIN,
@@ -106,7 +106,7 @@ final class Challenge {
         return Arrays.copyOf(DiscoverySecrets.hmac(secret, "ibid link challenge", transcript), MAC_BYTES);
     }
 
-    /** Tells bytes that a link has damaged from a wrong key. */
+    /** Returns a checksum that distinguishes bytes damaged by the link from a wrong key. */
     private int checksum(byte[] response) {
         CRC32 crc = new CRC32();
         crc.update(transcript, 0, transcript.length);
@@ -137,7 +137,7 @@ final class Challenge {
         return body;
     }
 
-    /** The TLS alert {@code access_denied}. */
+    /** Returns the TLS alert {@code access_denied}. */
     static byte[] denial() {
         return new byte[] {21, 3, 3, 0, 2, 2, 49};
     }

@@ -23,7 +23,7 @@ final class ChallengeResponder {
     private final OutputStream output;
     private final Function<Challenge.Secret, List<SecretKey>> secrets;
 
-    /** Null once TLS has read. */
+    /** The bytes that TLS has written so far; null once TLS has begun to read. */
     private volatile @Nullable ByteArrayOutputStream clientHello = new ByteArrayOutputStream();
 
     private @Nullable Outcome outcome;
@@ -36,7 +36,7 @@ final class ChallengeResponder {
         this.secrets = secrets;
     }
 
-    /** Null unless the listener has sent a challenge, and then its verdict. */
+    /** Returns null unless the listener has sent both a challenge and its verdict. */
     @Nullable
     Outcome outcome() {
         return outcome;

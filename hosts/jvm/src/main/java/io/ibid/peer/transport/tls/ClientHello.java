@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the application protocols (ALPN) that the first message of TLS offers. They decide which certificate the
- * accepting peer shows, and Conscrypt asks for that certificate before it looks at them.
+ * accepting peer presents, and Conscrypt asks for that certificate before it looks at them.
  *
- * @param isOnlyTls13 whether it offers no other version, as peers do and most other clients do not
+ * @param isOnlyTls13 whether the message offers no other version. That holds for peers, but not for most other clients
  */
 record ClientHello(List<String> protocols, boolean isOnlyTls13) {
     /** With a post-quantum key share the message has about 2 KB. */
@@ -37,7 +37,7 @@ record ClientHello(List<String> protocols, boolean isOnlyTls13) {
         return hello == null ? null : hello.protocols();
     }
 
-    /** Null if the message is incomplete. */
+    /** Parses the message, or returns null if it is incomplete. */
     static @Nullable ClientHello parse(byte[] received) {
         ByteBuffer records = ByteBuffer.wrap(received);
         ByteArrayOutputStream fragments = new ByteArrayOutputStream();

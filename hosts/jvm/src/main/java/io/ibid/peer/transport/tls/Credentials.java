@@ -9,7 +9,7 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this peer brings to one handshake.
+ * This peer's credentials for one handshake.
  *
  * @param group this device's certificate under the shared key; null if and only if there is no shared key
  * @param isStrict the setting {@code transports_strict_privacy}
@@ -21,13 +21,16 @@ record Credentials(
         Identity identity,
         boolean isStrict) {
 
-    /** A group with a shared key stays closed to peers that know only the development token. */
+    /**
+     * Returns the login to use, or null. A development login is not used beside a shared key, so that the group stays
+     * closed to peers that know only the development token.
+     */
     @Nullable
     PeerCredential login() {
         return shared != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
     }
 
-    /** The secrets with which this peer responds to a challenge. */
+    /** Returns the secrets with which this peer responds to a challenge. */
     List<SecretKey> secrets(Challenge.Secret asked) {
         PeerCredential login = login();
         if (asked == Challenge.Secret.OF_SHARED_KEY) {
@@ -40,8 +43,8 @@ record Credentials(
     }
 
     /**
-     * The secrets that this peer accepts in a response. On a radio it dials a neighbour whose login has no secret
-     * itself.
+     * Returns the secrets that this peer accepts in a response. On a radio, a CA's public key is not among them: there
+     * this peer dials a neighbour whose login has no secret, rather than accept its dial.
      */
     List<SecretKey> acceptedSecrets(Challenge.Secret asked, Carrier carrier) {
         List<SecretKey> accepted = new ArrayList<>(secrets(asked));

@@ -80,7 +80,7 @@ final class Der {
         return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** As {@link #readContent}, for an element that holds further ones. */
+    /** Like {@link #readContent}, for an element that contains further ones. */
     static ByteBuffer enter(ByteBuffer in) {
         return ByteBuffer.wrap(readContent(in));
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** The handshake of the peer that has dialled. TLS shows its certificate only once it has verified the listener's. */
+/** The handshake of the peer that has dialled. TLS sends its certificate only once it has verified the listener's. */
 final class DiallerHandshake extends Handshake {
     private final @Nullable RadioSessions sessions;
     private final TlsContext context;

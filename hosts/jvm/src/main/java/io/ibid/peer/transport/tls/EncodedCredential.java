@@ -107,7 +107,7 @@ public record EncodedCredential(
         return Arrays.equals(contentOf(extension, hash.length), hash);
     }
 
-    /** Null unless the extension is an octet string of this length. */
+    /** Returns the extension's content, or null unless it is an octet string of this length. */
     private static byte @Nullable [] contentOf(byte @Nullable [] extension, int length) {
         return extension == null || extension.length != PeerCredential.CONTENT_OFFSET + length
                 ? null
@@ -144,7 +144,7 @@ public record EncodedCredential(
                 .put("grant", Value.of(Base64.getEncoder().encodeToString(grant.encode())));
     }
 
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "EncodedCredential[" + grant.userId() + "]";

@@ -23,14 +23,17 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 
-/** What both sides of one {@link Tls} handshake do: run it within a time limit, and name the cause of a failure. */
+/**
+ * The part of a {@link Tls} handshake that both sides share: it runs within a time limit, and names the cause of a
+ * failure.
+ */
 abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
     private static final Logger log = Logs.of(Handshake.class);
 
     static final String BY_SHARED_KEY = "ibid-shared-key";
     static final String BY_LOGIN = "ibid-login";
 
-    /** The same between peers that know {@linkplain Authorities#serverIdentity link keys}. */
+    /** Like {@link #BY_LOGIN}, between peers that support {@linkplain Authorities#serverIdentity link keys}. */
     static final String BY_LOGIN_2 = "ibid-login-2";
 
     private static final String[] VERSIONS = {"TLSv1.3"};
@@ -85,7 +88,10 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
         }
     }
 
-    /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
+    /**
+     * Runs the handshake. A read timeout would bound each read and not the whole handshake, so a timer closes the plain
+     * socket instead.
+     */
     Tls.Secured run() throws IOException {
         CompletableFuture<Boolean> isLate = new CompletableFuture<>();
         Platform.current().startIo("ibid-tls-timeout", () -> closeIfLate(isLate));
@@ -130,7 +136,7 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
 
     /**
      * Lets the remote peer read our alert. Closing at once would reset the connection while that peer still writes, and
-     * it could not tell a rejection from an abandoned handshake. The handshake's timer bounds the wait.
+     * it could not distinguish a rejection from an abandoned handshake. The handshake's timer bounds the wait.
      */
     void awaitRemoteClose() {
         try {
@@ -147,14 +153,17 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
                 || String.valueOf(failed.getMessage()).contains("close_notify");
     }
 
-    /** Where a challenge decides about the credentials, only an alert that names a certificate is a rejection. */
+    /**
+     * Returns whether the failure may be a rejection. Once a challenge has verified the credentials, and always on a
+     * radio, only an alert that names a certificate is one.
+     */
     private boolean mayBeRejection(IOException failed) {
         String message = String.valueOf(failed.getMessage()).toLowerCase(Locale.ROOT);
         return (!hasPassedChallenge() && !carrier.isRadio())
                 || (message.contains("alert") && message.contains("certificate"));
     }
 
-    /** The two peers have no discovery secret in common. */
+    /** Returns the failure for two peers that have no discovery secret in common. */
     ConnectionException otherCredential() {
         String cause = TlsContext.WRONG_SHARED_KEY;
         if (isByLogin() || own.shared() == null) {

@@ -19,7 +19,7 @@ final class HandshakeKey extends X509ExtendedKeyManager {
 
     private final Supplier<@Nullable CertifiedKey> own;
 
-    /** @param own gives null if this peer has none, which fails the handshake */
+    /** @param own supplies the key, or null if this peer has none, which fails the handshake */
     HandshakeKey(Supplier<@Nullable CertifiedKey> own) {
         this.own = own;
     }

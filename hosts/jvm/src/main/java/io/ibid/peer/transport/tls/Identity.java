@@ -3,11 +3,13 @@ package io.ibid.peer.transport.tls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this peer can prove to other peers at one moment, apart from a shared key, and what it demands of them.
+ * The certificate that this peer can currently present, apart from that of a shared key, and the authentication that it
+ * demands of other peers.
  *
- * @param credential the newest one, even if it is no longer valid
+ * @param credential the newest credential, even if it is no longer valid
  * @param isValid whether there is a credential that has not expired and that the server has not rejected
- * @param linkKey of a server that has rotated its CA, and otherwise null; see {@link Authorities#serverIdentity}
+ * @param linkKey the link key of a server that has rotated its CA, and otherwise null; see
+ *     {@link Authorities#serverIdentity}
  */
 public record Identity(
         Mode mode,
@@ -33,7 +35,7 @@ public record Identity(
         return mode != Mode.CERTIFIED && isLoopback;
     }
 
-    /** Why this peer cannot authenticate by certificate; null if it can. */
+    /** Returns why this peer cannot authenticate by certificate, or null if it can. */
     @Nullable
     public String defect() {
         if (isValid) {

@@ -8,8 +8,8 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 
 /**
- * What TLS sees of a connected socket: streams of our choice. It has no descriptor that a provider could read past the
- * input, and TLS cannot close the socket through it.
+ * The view of a connected socket that TLS gets, with streams of our choice. It has no descriptor through which a
+ * provider could bypass the input stream, and TLS cannot close the socket through it.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 final class LayeredSocket extends Socket {
@@ -34,7 +34,7 @@ final class LayeredSocket extends Socket {
         return output;
     }
 
-    /** Any port but 0, because sessions are cached by it. */
+    /** Returns any port but 0, because sessions are cached by it. */
     @Override
     public int getPort() {
         return 1;

@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hosts from which a peer of release 0.1.0 or 0.2.0 is about to dial again. Such a peer cannot respond to a
  * {@link Challenge}, and with a shared key its ClientHello is that of any Java program. So it first gets the
- * certificate of a throwaway key, to which it proves the shared key with its own certificate. Its host is then shown
- * the real certificate, until that peer has connected. Thread-safe.
+ * certificate of a throwaway key, and proves the shared key with its own certificate. Its host then gets the real
+ * certificate, until that peer has connected. Thread-safe.
  */
 final class LegacyDiallers {
-    /** @param host null for any: the peer has come from two in a row, as it does behind a pool of proxies */
+    /**
+     * @param host the expected host. Null means any, because the peer has come from two different hosts in a row, as it
+     *     does behind a pool of proxies
+     */
     private record Expected(@Nullable String host, long provenAtNs) {}
 
-    /** The oldest first. */
+    /** The expected peers, the oldest first. */
     private final Map<PublicKey, Expected> byKey = new LinkedHashMap<>();
 
     synchronized void expect(String host, PublicKey key) {

@@ -99,7 +99,7 @@ final class ListenerHandshake extends Handshake {
         return login.discoverySecret() == null ? Challenge.Secret.AUTHORITY_KEY : Challenge.Secret.OF_LOGIN;
     }
 
-    /** The dialler is of a release up to 0.2.0, or no peer at all. */
+    /** Accepts a dialler that offers no challenge. It is of a release up to 0.2.0, or not a peer at all. */
     private Tls.Secured acceptLegacy(ClientHello offer) throws IOException {
         boolean mayHaveSharedKey = offer.protocols().isEmpty()
                 ? offer.isOnlyTls13()

@@ -19,22 +19,24 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a TCP or TLS connection proves about the remote peer. It turns that peer's HELLO into a grant. */
+/**
+ * The facts that a TCP or TLS connection proves about the remote peer. A proof turns that peer's HELLO into a grant.
+ */
 public sealed interface Proof {
 
     /**
-     * @param isBelievedServer whether the remote peer says that it is a server, at a configured address that this side
+     * @param isBelievedServer whether the remote peer claims to be a server, at a configured address that this side
      *     dialled
      * @throws IbidException with the reason, if the remote peer is rejected
      */
     Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential);
 
-    /** The credential in our own HELLO. */
+    /** Returns the credential for our own HELLO. */
     default byte[] credential() {
         return new byte[0];
     }
 
-    /** Why the connection must end now that this peer has the given identity; null if it may stay. */
+    /** Returns why the connection must end now that this peer has the given identity, or null if it may stay. */
     @Nullable
     String whyObsolete(Identity now);
 
@@ -67,7 +69,7 @@ public sealed interface Proof {
 
     /**
      * The server's CA has issued the remote peer's certificate, which alone decides its rights and its role. The dates
-     * are checked here and not in the TLS handshake, because an ERROR tells the remote peer the reason and a TLS alert
+     * are checked here and not in the TLS handshake, because an ERROR gives the remote peer the reason, and a TLS alert
      * does not.
      *
      * @param local this peer's identity at the time of the handshake
@@ -76,7 +78,9 @@ public sealed interface Proof {
         /** The first byte of a certificate in DER. No encoded grant begins with it. */
         private static final byte SEQUENCE = 0x30;
 
-        /** The credential of a RENEW. TLS cannot show another certificate, so the new one goes before its grant. */
+        /**
+         * Encodes the credential of a RENEW. TLS cannot present another certificate, so the new one precedes its grant.
+         */
         public static byte[] renewal(PeerCredential renewed) {
             try {
                 return new ByteWriter()

@@ -36,9 +36,9 @@ public final class PublicPoint {
     }
 
     /**
-     * The key that a compressed point stands for.
+     * Returns the key that a compressed point stands for.
      *
-     * @throws IbidException {@code validation/invalid} when it is no point of the curve
+     * @throws IbidException {@code validation/invalid} if the point is not on the curve
      */
     public static ECPublicKey key(byte[] point, ECPublicKey sameCurve) {
         try {
@@ -71,7 +71,9 @@ public final class PublicPoint {
         return x.pow(2).add(curve.getA()).multiply(x).add(curve.getB()).mod(prime(curve));
     }
 
-    /** Whether it is a point of its curve, as it is not with a wrong bit; takes a few microseconds. */
+    /**
+     * Returns whether the key is a point of its curve, which a key with a flipped bit is not. Takes a few microseconds.
+     */
     public static boolean isOnCurve(ECPublicKey key) {
         EllipticCurve curve = key.getParams().getCurve();
         ECPoint w = key.getW();
@@ -79,8 +81,8 @@ public final class PublicPoint {
     }
 
     /**
-     * The public key that belongs to a private one. The platform has no call for that, but ECDH with the curve's
-     * generator gives its x coordinate, and a signature tells which of the two points with that coordinate it is.
+     * Derives the public key from a private one. The platform has no method for that. ECDH with the curve's generator
+     * gives the x coordinate, and a signature shows which of the two points with that coordinate is the key.
      */
     public static ECPublicKey key(ECPrivateKey key) throws GeneralSecurityException {
         ECParameterSpec parameters = key.getParams();

@@ -22,7 +22,7 @@ final class RadioSessions {
     private final Identity identity;
     private final Map<Challenge.Secret, TlsContext> ofListener = new HashMap<>();
 
-    /** The least recently used first. */
+    /** The dialler's contexts, the least recently used first. */
     private final Map<String, TlsContext> byNeighbour = new LinkedHashMap<>();
 
     RadioSessions(Identity identity) {
@@ -42,7 +42,10 @@ final class RadioSessions {
         return context;
     }
 
-    /** Only a handshake that succeeds puts the context back, so a failed one never sends its ticket again. */
+    /**
+     * Removes and returns a neighbour's context. Only a successful handshake puts it back, so a failed one never sends
+     * its ticket again.
+     */
     synchronized @Nullable TlsContext take(String neighbour) {
         return byNeighbour.remove(neighbour);
     }

@@ -18,8 +18,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The P-256 private key that all peers of a group have. Each certifies its own device key with it, so that whoever has
- * the key is let in and nobody else. Whoever learns it can do so for ever: there is no revocation.
+ * The P-256 private key that all peers of a group share. Each peer certifies its own device key with it, so exactly the
+ * holders of the key are admitted. There is no revocation: anyone who learns the key can join forever.
  */
 public final class SharedKey {
     private static final String CURVE_OID = "1.2.840.10045.3.1.7";
@@ -47,10 +47,10 @@ public final class SharedKey {
     }
 
     /**
-     * Reads base64 of a PKCS#8 key, with or without the lines of PEM around it.
+     * Parses a PKCS#8 key in base64, with or without the PEM lines around it.
      *
-     * @throws IbidException {@code validation/invalid} when it is none, or not on the curve P-256; the message does not
-     *     hold the text
+     * @throws IbidException {@code validation/invalid} if the string is not such a key on the curve P-256. The message
+     *     does not quote the string
      */
     public static SharedKey parse(String text) {
         String digits = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
@@ -74,14 +74,16 @@ public final class SharedKey {
     }
 
     /**
-     * Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its
-     * group too.
+     * Certifies a device key. The certificate never expires, since a device with a wrong clock must find its group too.
      */
     X509Certificate certify(PublicKey device, String peerKey) {
         return certify(device, "ibid shared key", peerKey);
     }
 
-    /** The key in a certificate names its peer, and no release reads the names. So links save their bytes. */
+    /**
+     * Certifies a device key with minimal names, which saves bytes on links. The key in a certificate identifies its
+     * peer, and no release reads the names.
+     */
     TlsContext.Group unnamedMember(KeyPair device) {
         return new TlsContext.Group(
                 publicKey, new CertifiedKey(device.getPrivate(), certify(device.getPublic(), "key", "peer")));
@@ -104,7 +106,7 @@ public final class SharedKey {
         }
     }
 
-    /** A secret that all holders of this key can derive, and that does not reveal the key. */
+    /** Returns a secret that all holders of this key can derive, and that does not reveal the key. */
     public byte[] discoverySecret() {
         return Sha256.digest()
                 .digest(("ibid discovery " + privateKey.getS().toString(16)).getBytes(StandardCharsets.US_ASCII));
@@ -114,7 +116,7 @@ public final class SharedKey {
         return publicKey;
     }
 
-    /** Without the key. */
+    /** Omits the key. */
     @Override
     public String toString() {
         return "SharedKey";

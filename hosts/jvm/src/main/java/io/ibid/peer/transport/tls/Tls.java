@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * server's CA. Two peers that both have a shared key use it. The choice is negotiated by ALPN; the listener selects no
  * protocol for the shared key.
  *
- * <p>Conscrypt does not tell the protocol during the handshake. So the listener reads the offer itself
+ * <p>Conscrypt does not report the protocol during the handshake. So the listener reads the offer itself
  * ({@link ClientHello}), and the dialler sees the choice in the listener's certificate. A {@link Challenge} keeps that
  * certificate from strangers. Only radio links {@linkplain RadioSessions resume sessions}. Thread-safe.
  */
@@ -44,7 +44,7 @@ public final class Tls {
         return shared != null;
     }
 
-    /** Each handshake asks for the setting {@code transports_strict_privacy}. */
+    /** Sets the supplier of the setting {@code transports_strict_privacy}, which each handshake reads. */
     public void followPrivacySetting(BooleanSupplier isStrict) {
         isPrivacyStrict = isStrict;
     }

@@ -17,9 +17,9 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates that a handshake shows and trusts, and the sessions that it may resume. A listener has chosen one
- * credential, and its context may serve several handshakes at once. A dialler may have both, follows the listener's
- * certificate, and runs one at a time.
+ * The certificates that a handshake presents and trusts, and the sessions that it may resume. A listener's context has
+ * one credential, and may serve several handshakes at once. A dialler's context may have both, follows the listener's
+ * certificate, and runs one handshake at a time.
  */
 final class TlsContext {
     static final String WRONG_SHARED_KEY =
@@ -64,12 +64,15 @@ final class TlsContext {
         return (SSLSocket) context.getSocketFactory().createSocket(below, HOST, below.getPort(), false);
     }
 
-    /** See {@link Authorities#serverIdentity}. Only a server that has a link key asks. */
+    /**
+     * Sets when to present the link key; see {@link Authorities#serverIdentity}. Only a server that has a link key
+     * evaluates the condition.
+     */
     void showLinkKeyIf(BooleanSupplier condition) {
         remoteKnowsLinkKeys = condition;
     }
 
-    /** Whether the latest remote certificate was taken for that of a login. */
+    /** Whether the latest remote certificate was treated as that of a login. */
     boolean isByLogin() {
         return isByLogin;
     }
@@ -81,7 +84,10 @@ final class TlsContext {
         return identity.linkKey() != null && remoteKnowsLinkKeys.getAsBoolean() ? identity.linkKey() : login;
     }
 
-    /** TLS does not call this when it resumes a session, so every handshake calls it at its end. */
+    /**
+     * Verifies the remote certificate. TLS does not call this when it resumes a session, so every handshake calls it at
+     * its end.
+     */
     Proof verify(X509Certificate remote) throws CertificateException {
         boolean isOfLogin = login != null && PeerCredential.isOfLogin(remote);
         isByLogin = isOfLogin;

@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
  * CAs.
  */
 public final class TrustedCertificates {
-    /** Several times the bundle of all public CAs. What follows in a longer file is not read. */
+    /** The limit is several times the bundle of all public CAs. The rest of a longer file is not read. */
     private static final int READ_BYTES = 4 << 20;
 
     private final SSLContext context;
@@ -30,7 +30,7 @@ public final class TrustedCertificates {
         this.context = context;
     }
 
-    /** The context for clients that trust these certificates. */
+    /** Returns the context for clients that trust these certificates. */
     public SSLContext context() {
         return context;
     }

@@ -54,12 +54,12 @@ final class TunnelSession implements TunnelSecurity.Session {
     private final @Nullable PeerKey responder;
     private final TlsProvider provider = Platform.current().tls();
     private final SSLEngine engine;
-    /** The beginning of a TLS record. */
+    /** The received part of an incomplete TLS record. */
     private byte[] unread = new byte[0];
 
     /**
-     * Chosen by the offer in the {@link ClientHello} on the side that accepts, and by the responder's certificate on
-     * the other.
+     * The method of authentication. The accepting side chooses it by the offer in the {@link ClientHello}, and the
+     * other side by the responder's certificate.
      */
     private @Nullable Trust chosen;
 
@@ -144,8 +144,8 @@ final class TunnelSession implements TunnelSecurity.Session {
     }
 
     /**
-     * Conscrypt does not tell the protocol yet. Only a server with a link key needs to know, since it has two
-     * certificates of a kind.
+     * Chooses the trust by the responder's certificate, since Conscrypt does not report the protocol yet. Only a server
+     * with a link key needs the protocol too, because it has two certificates of one kind.
      */
     private Trust chosenByResponder(X509Certificate certificate) throws CertificateException {
         List<Trust> ofKind = trusts.stream()
@@ -188,7 +188,7 @@ final class TunnelSession implements TunnelSecurity.Session {
         return new TunnelSecurity.Output(encrypted.toByteArray(), decrypted.toByteArray(), hasHandshakeEnded);
     }
 
-    /** Moves what the engine has produced, and returns whether it has done anything. */
+    /** Moves the engine's output to the stream, and returns whether the engine has made progress. */
     private boolean collect(SSLEngineResult result, ByteBuffer record, ByteArrayOutputStream out) throws SSLException {
         if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
             throw new SSLException("the remote peer has closed the connection");

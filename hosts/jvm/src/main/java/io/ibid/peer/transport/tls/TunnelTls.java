@@ -16,10 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whom this peer trusts at the far end of a tunnel: the same peers as on a link ({@link Tls}). The ALPN names
- * differ from those of links, so that a relay cannot splice a tunnel into a link.
+ * Decides which peers this peer trusts at the far end of a tunnel: the same ones as on a link ({@link Tls}). The ALPN
+ * names differ from those of links, so that a relay cannot splice a tunnel into a link.
  *
- * <p>A peer without any credential has only its device key to show, and cannot tell a server from a stranger. It
+ * <p>A peer without any credential can present only its device key, and cannot distinguish a server from a stranger. It
  * accepts a tunnel only over a link that it has dialled itself, which is on loopback.
  */
 public final class TunnelTls implements TunnelSecurity {
@@ -32,7 +32,10 @@ public final class TunnelTls implements TunnelSecurity {
     private final String peerKey;
     private final @Nullable SharedKey shared;
     private final Supplier<Identity> identity;
-    /** Signed with the shared key or, without one, with the device key. Made at first use. */
+    /**
+     * The device's certificate, signed with the shared key or, without one, with the device key. It is created at first
+     * use.
+     */
     private @Nullable X509Certificate certificate;
 
     public TunnelTls(KeyPair device, String peerKey, @Nullable SharedKey shared, Supplier<Identity> identity) {
@@ -53,7 +56,7 @@ public final class TunnelTls implements TunnelSecurity {
         return new TunnelSession(trusts(now, isOnDialledLink && now.credential() == null), null);
     }
 
-    /** In order of preference. */
+    /** Returns the methods of authentication, in order of preference. */
     private List<Trust> trusts(Identity now, boolean allowsDeviceKey) {
         boolean isCertified = now.mode() == Identity.Mode.CERTIFIED;
         PeerCredential credential = now.credential();
