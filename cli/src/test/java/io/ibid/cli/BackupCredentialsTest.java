@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.peer.transport.tls.PeerCredential;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +8,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -138,7 +139,7 @@ final class BackupCredentialsTest {
         return ((Value.Text) created.get("key")).value();
     }
 
-    private Login logIn() throws IOException {
+    private ServerLogin logIn() throws IOException {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             return device.sync().logins().login(ServerAddress.parse(url()), Logins.DEVELOPMENT, "token");
         }
@@ -221,7 +222,7 @@ final class BackupCredentialsTest {
         ibid("authority", "rotate", "--url", url(), "--api-key", operator);
         String state = ibid("authority", "retire", "--url", url(), "--api-key", operator);
         assertThat(state).contains("state: stable", "generation: 1").doesNotContain("CERTIFICATE");
-        Login before = logIn();
+        ServerLogin before = logIn();
         String login = before.credential();
         String firstOperator = operator;
         post(
@@ -237,9 +238,9 @@ final class BackupCredentialsTest {
                         "generated operator key",
                         "--void-credentials");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(200);
-        assertThat(logIn().peerCredential().discoverySecret())
+        assertThat(((PeerCredential) logIn().certified()).discoverySecret())
                 .isNotNull()
-                .isEqualTo(before.peerCredential().discoverySecret());
+                .isEqualTo(((PeerCredential) before.certified()).discoverySecret());
         assertThat(get("/api/v5/audit"))
                 .containsOnlyOnce("\"ann\"")
                 .containsOnlyOnce("\"ben\"")

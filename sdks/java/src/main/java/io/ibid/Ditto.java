@@ -391,9 +391,6 @@ public final class Ditto implements DittoResource {
             stagedStore.abortTransactions();
             CLOSE_ABORT_MS.observe(!stages.awaitIdle(CLOSE_ABORT_MS.value()));
         }
-        if (auth != null) {
-            auth.stopped();
-        }
         stagedSync.closeAll();
         watches.close();
         DittoLogger.closing(database.directory());

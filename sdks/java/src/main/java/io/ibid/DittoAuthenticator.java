@@ -1,15 +1,16 @@
 package io.ibid;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.runtime.login.LoginOutcome;
+import io.ibid.runtime.login.Logins;
+import io.ibid.peer.transport.login.ExpirationThread;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.login.ExpirationCall;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.LoginProtocol;
-import io.ibid.peer.transport.login.LoginRenewal;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginRejectedException;
@@ -31,34 +32,30 @@ import org.jspecify.annotations.Nullable;
  * login. Thread-safe.
  */
 public final class DittoAuthenticator {
-    private static final long LOOK_MS = 500;
+    private static final long POLL_MS = 500;
     private static final DittoAuthenticationStatus NOBODY = new DittoAuthenticationStatus(false, null);
 
-    private final OpenDatabase database;
+    private final BlockingLogins logins;
     private final ServerAddress server;
     private final Stages stages;
     private final Watches watches;
-    private final LoginRenewal renewal;
     private final Supplier<Ditto> ditto;
     private volatile @Nullable ExpirationHandler handler;
     /** Tells the callback of version 4, when there is one, of other statuses. */
-    private @Nullable DittoAsyncCancellable telling;
+    private @Nullable DittoAsyncCancellable statusObserver;
 
     DittoAuthenticator(
             OpenDatabase database, ServerAddress server, Stages stages, Watches watches, Supplier<Ditto> ditto) {
-        this.database = database;
+        this.logins = database.sync().logins();
         this.server = server;
         this.stages = stages;
         this.watches = watches;
         this.ditto = ditto;
-        this.renewal = new LoginRenewal(
-                "ibid-" + database.databaseId() + "-login",
-                () -> database.sync().logins().current(server),
-                this::expires);
-        MainThread.runOff(() -> database.sync().logins().expect(server, renewal::onLoginChanged));
+        logins.expect(server);
+        logins.post(on -> on.handlers(server).add(new HandlerAdapter()));
         // A crash may have come between the last login and the hiding of the former user's work.
         // If that fails again, the core logs it, and the status shows nobody until it succeeds.
-        MainThread.runOff(database.sync()::awaitLoginApplied);
+        var unused = logins.awaitApplied();
     }
 
     /** Called when a login is needed. */
@@ -116,9 +113,9 @@ public final class DittoAuthenticator {
      */
     public synchronized void setExpirationHandler(@Nullable ExpirationHandler handler) {
         this.handler = handler;
-        if (telling != null) {
-            telling.cancel();
-            telling = null;
+        if (statusObserver != null) {
+            statusObserver.cancel();
+            statusObserver = null;
         }
     }
 
@@ -140,7 +137,7 @@ public final class DittoAuthenticator {
             return CompletableFuture.completedFuture(null);
         });
         AtomicReference<DittoAuthenticationStatus> known = new AtomicReference<>(getStatus());
-        telling = observeStatus(status -> {
+        statusObserver = observeStatus(status -> {
             if (!status.equals(known.getAndSet(status))) {
                 callback.onAuthenticationStatusDidChange(this);
             }
@@ -182,7 +179,7 @@ public final class DittoAuthenticator {
     /** {@link #login(String, DittoAuthenticationProvider)}; the callback is called on a thread of the SDK. */
     public void login(String token, DittoAuthenticationProvider provider, LoginCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        tell(login(token, provider), result -> {
+        whenLoggedIn(login(token, provider), result -> {
             try {
                 callback.onLogin(result.exception());
             } catch (Exception e) {
@@ -199,7 +196,7 @@ public final class DittoAuthenticator {
     /** {@link #login(String, DittoAuthenticationProvider)}; the callback is called on a thread of the SDK. */
     public void login(String token, DittoAuthenticationProvider provider, LoginCallbackWithClientInfoJSON callback) {
         Objects.requireNonNull(callback, "callback");
-        tell(login(token, provider), result -> {
+        whenLoggedIn(login(token, provider), result -> {
             try {
                 callback.onLogin(result.clientInfoJson(), result.exception());
             } catch (Exception e) {
@@ -213,36 +210,53 @@ public final class DittoAuthenticator {
         login(token, new DittoAuthenticationProvider(provider), callback);
     }
 
-    private static void tell(CompletionStage<LoginResult> login, Consumer<LoginResult> callback) {
+    private static void whenLoggedIn(CompletionStage<LoginResult> login, Consumer<LoginResult> callback) {
         login.whenComplete((result, failure) -> {
-            DittoException error = failure instanceof DittoException known ? known : null;
-            callback.accept(result == null ? new LoginResult(null, error) : result);
+            if (result != null) {
+                callback.accept(result);
+            } else if (failure instanceof DittoException known) {
+                callback.accept(new LoginResult(null, known));
+            } else {
+                String code = ErrorCode.AUTHENTICATION_FAILED.text();
+                callback.accept(new LoginResult(null, DittoException.of(code, "The login failed: " + failure, failure)));
+            }
         });
     }
 
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
-        try {
-            Login login = database.sync().logins().login(server, provider.rawValue(), token);
-            IbidException failure = database.sync().awaitLoginApplied();
-            return new LoginResult(login.clientInfo(), failure == null ? null : DittoException.of(failure));
-        } catch (LoginRejectedException e) {
-            return new LoginResult(e.clientInfo(), DittoException.of(e));
-        } catch (IbidException e) {
-            return new LoginResult(null, DittoException.of(e));
-        } catch (IOException e) {
-            IbidException failure = LoginProtocol.unreachable(server, e);
-            return new LoginResult(
-                    null, DittoException.of(failure.code().text(), String.valueOf(failure.getMessage()), e));
-        }
+        return switch (logins.attempt(server, new Logins.Secret(provider.rawValue(), token))) {
+            case LoginOutcome.Accepted accepted -> {
+                IbidException failure = logins.awaitApplied();
+                yield new LoginResult(accepted.login().clientInfo(), failure == null ? null : DittoException.of(failure));
+            }
+            case LoginOutcome.Failed failed -> new LoginResult(failed.clientInfo(), DittoException.of(failed.error()));
+        };
     }
 
-    /** Asks the handler to log in, and waits until it says that it has tried. */
-    private void expires(Duration left) throws InterruptedException {
-        ExpirationHandler asked = handler;
-        if (asked != null) {
-            new ExpirationCall(
-                            database.sync().logins(), server, asked.getClass().getName())
-                    .run(() -> asked.onExpiration(ditto.get(), left), left);
+    /** Lets the runtime call whichever handler the application has set at that moment. Loop only. */
+    private final class HandlerAdapter implements io.ibid.runtime.login.ExpirationHandler {
+        private String name = "";
+
+        @Override
+        public Runnable call(Duration left, Runnable done) {
+            ExpirationHandler called = handler;
+            if (called == null) {
+                done.run();
+                return () -> {};
+            }
+            name = called.getClass().getName();
+            return new ExpirationThread(() -> called.onExpiration(ditto.get(), left), () -> logins.post(on -> done.run()))
+                    .start();
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public String resultName() {
+            return "stage";
         }
     }
 
@@ -273,18 +287,9 @@ public final class DittoAuthenticator {
         return server.toString();
     }
 
-    /** Sync is active. */
-    void started() {
-        renewal.start();
-    }
-
-    /** Sync is not active any more. */
-    void stopped() {
-        renewal.stop();
-    }
-
-    LoginRenewal renewal() {
-        return renewal;
+    /** See {@link Logins#stretchInterval}. */
+    void stretchInterval(long intervalMs) {
+        logins.post(on -> on.stretchInterval(server, intervalMs));
     }
 
     /**
@@ -303,7 +308,7 @@ public final class DittoAuthenticator {
     public void logout(@Nullable LogoutCleanup cleanup) {
         Ditto instance = ditto.get();
         instance.getSync().stop();
-        MainThread.runOff(() -> database.sync().logOut(server));
+        logins.logOut(server);
         if (cleanup != null) {
             try {
                 cleanup.onLogout(instance);
@@ -318,8 +323,7 @@ public final class DittoAuthenticator {
      * process.
      */
     public DittoAuthenticationStatus getStatus() {
-        Login login = database.sync().logins().current(server);
-        String user = login == null ? null : database.sync().userInEffect(login.userId());
+        String user = logins.view().userInEffect(server);
         return user == null ? NOBODY : new DittoAuthenticationStatus(true, user);
     }
 
@@ -331,11 +335,11 @@ public final class DittoAuthenticator {
      */
     public DittoAsyncCancellable observeStatus(StatusListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return watches.watch(LOOK_MS, this::getStatus, listener::onStatusChanged)::cancel;
+        return watches.watch(POLL_MS, this::getStatus, listener::onStatusChanged)::cancel;
     }
 
     /** The statuses as a reactive stream. */
     public Flow.Publisher<DittoAuthenticationStatus> observeStatus() {
-        return watches.publisher(LOOK_MS, this::getStatus);
+        return watches.publisher(POLL_MS, this::getStatus);
     }
 }

@@ -82,9 +82,6 @@ public final class DittoSync {
         }
         presence.starting();
         transports.start(server);
-        if (auth != null) {
-            auth.started();
-        }
         Host.current().onSyncChanged(hosted);
     }
 
@@ -141,9 +138,6 @@ public final class DittoSync {
      * Idempotent.
      */
     public void stop() {
-        if (auth != null) {
-            auth.stopped();
-        }
         MainThread.runOff(transports::stop);
         Host.current().onSyncChanged(hosted);
     }

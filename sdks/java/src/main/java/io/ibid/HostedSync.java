@@ -45,7 +45,7 @@ final class HostedSync implements HostedDatabase {
         if (followsHost && next != state) {
             transports.stretchRetryInterval(next.retryIntervalMs);
             if (auth != null) {
-                auth.renewal().stretchInterval(next.retryIntervalMs);
+                auth.stretchInterval(next.retryIntervalMs);
             }
             database.sync().setBackground(next != PowerState.FOREGROUND);
         }
@@ -57,9 +57,6 @@ final class HostedSync implements HostedDatabase {
 
     @Override
     public void reconnect() {
-        if (auth != null) {
-            auth.renewal().retryNow();
-        }
         database.sync().reconnect();
     }
 }

@@ -9,7 +9,6 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.sdk.PublicRadio;
-import io.ibid.peer.transport.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.sync.LanStatus;
@@ -182,7 +181,7 @@ final class Transports {
         for (String url : now.getConnect().getWebsocketUrls()) {
             ServerAddress address = ServerAddress.parse(url);
             if (!address.toString().equals(server)) {
-                database.sync().logins().useAsGuest(address, Logins.DEVELOPMENT, Logins.GUEST_TOKEN);
+                database.sync().logins().useAsGuest(address);
                 dialled.add(address.toString());
             }
         }

@@ -3,7 +3,7 @@ package io.ibid.cli.admin;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -8,7 +9,7 @@ import io.ibid.cli.options.Address;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
@@ -168,7 +169,7 @@ final class ConnectOptions {
             if (trust != null) {
                 database.sync().trustServers(trust);
             }
-            Logins logins = database.sync().logins();
+            BlockingLogins logins = database.sync().logins();
             servers.forEach(server -> logins.use(server, secret));
         };
     }

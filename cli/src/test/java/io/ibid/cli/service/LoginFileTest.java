@@ -1,7 +1,7 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.Main;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;

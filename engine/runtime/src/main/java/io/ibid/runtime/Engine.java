@@ -1,5 +1,8 @@
 package io.ibid.runtime;
 
+import io.ibid.runtime.sync.Dialling;
+import io.ibid.runtime.login.LoginTarget;
+import io.ibid.runtime.login.Logins;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
@@ -46,6 +49,8 @@ public final class Engine {
     private final StatementRunner runner;
     private final SalvageRetry salvageRetry;
     private final Observers observers;
+    private final Logins logins;
+    private final Dialling dialling;
     private final Mesh mesh;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
@@ -64,6 +69,9 @@ public final class Engine {
         this.runner = new StatementRunner(database, new Rights(isServer, host.isInMemory()), host);
         this.salvageRetry = new SalvageRetry(database.damageWatch(), env.timers());
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
+        this.logins =
+                new Logins(database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
+        this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
         this.attachments = new AttachmentDriver(database, loop, env.timers());
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
@@ -137,6 +145,14 @@ public final class Engine {
         return logUploads;
     }
 
+    public Logins logins() {
+        return logins;
+    }
+
+    public Dialling dialling() {
+        return dialling;
+    }
+
     public Mesh mesh() {
         return mesh;
     }
@@ -171,7 +187,7 @@ public final class Engine {
         }
     }
 
-    /** Stops the background work. The host then ends its loop, and closes the {@link #database}. Loop only. */
+    /** Stops the background work. The host then waits for {@link Logins#close}, ends its loop, and closes the {@link #database}. Loop only. */
     public void stop() {
         database.indexing().stop();
         database.liveQueries().stop();

@@ -1,5 +1,6 @@
 package io.ibid.runtime;
 
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.execution.Procedures;
@@ -28,6 +29,9 @@ public interface EngineHost extends StatementHost {
     DatabaseConfig config();
 
     Machine machine();
+
+    /** Returns the effects that logins use. The engine calls this once. */
+    LoginHost logins();
 
     /** Returns the state of the host's transports. The engine first calls this after its constructor has returned. */
     SyncState syncState();

@@ -1,5 +1,8 @@
 package io.ibid.web;
 
+import io.ibid.runtime.login.EncodedCredential;
+import io.ibid.web.sync.ServerClient;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
@@ -33,7 +36,7 @@ import io.ibid.web.disk.HostFiles;
 import io.ibid.web.engine.Loop;
 import io.ibid.web.engine.RestingExecutor;
 import io.ibid.web.sync.Network;
-import io.ibid.web.sync.SyncCalls;
+import io.ibid.web.sync.ServerLinks;
 import io.ibid.web.tabs.TabFailover;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -72,7 +75,9 @@ public final class WasmHost implements EngineHost {
     private final Machine machine;
     private final Engine engine;
     private final EngineCalls engineCalls;
-    private final SyncCalls sync;
+    private final @Nullable ServerAddress server;
+    private final ServerClient client;
+    private final ServerLinks links;
 
     /** @param options what the page has configured, such as {@code databaseID} */
     public WasmHost(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, Value.Struct options) {
@@ -81,7 +86,8 @@ public final class WasmHost implements EngineHost {
         Logs.install(log);
         String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
         this.parameters = parameters(options);
-        ServerAddress server = serverOf(options);
+        this.server = serverOf(options);
+        this.client = new ServerClient(network);
         byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
         this.machine = new HostMachine(
@@ -90,13 +96,11 @@ public final class WasmHost implements EngineHost {
             this.engine = new Engine(this);
             Database database = engine.database();
             folder.watch(database);
-            TabFailover tabs = new TabFailover(engine);
-            this.engineCalls = new EngineCalls(engine, calls, tabs);
+            database.sync().peers().saveAcknowledgementsPromptly();
+            this.links = new ServerLinks(loop, client, engine.logins(), engine.dialling());
+            TabFailover tabs = new TabFailover(engine, folder.lastLogout());
+            this.engineCalls = new EngineCalls(engine, calls, tabs, server);
             tabs.register(calls);
-            SyncCalls.Device signer = new SyncCalls.Device(
-                    folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
-            this.sync = new SyncCalls(loop, network, database, signer, server);
-            sync.register(calls);
             log.register(calls);
             loop.onFailure(engine::onTaskFailed);
             loop.execute(engine::start);
@@ -139,7 +143,7 @@ public final class WasmHost implements EngineHost {
     }
 
     private void dial(String address, Links.Dialler dialler) {
-        sync.dial(address, dialler);
+        links.dial(address, dialler);
     }
 
     @Override
@@ -159,7 +163,22 @@ public final class WasmHost implements EngineHost {
 
     @Override
     public SyncState syncState() {
-        return new ServerOnlySync(engine.database(), sync::isStarted, sync::hasCredential);
+        return new ServerOnlySync(engine.database(), engine.dialling()::isActive, this::isLoggedIn);
+    }
+
+    private boolean isLoggedIn() {
+        return server != null && engine.logins().view().current(server) != null;
+    }
+
+    @Override
+    public LoginHost logins() {
+        return new LoginHost(
+                folder.deviceKey().peerKey(),
+                folder.deviceKey()::signInDer,
+                EncodedCredential::read,
+                folder.logins(),
+                client,
+                loop);
     }
 
     @Override
@@ -191,7 +210,7 @@ public final class WasmHost implements EngineHost {
 
     /** Runs what a page has sent, on the loop and in order. */
     public void post(Runnable task) {
-        sync.whenReady(() -> loop.execute(task));
+        engineCalls.whenReady(() -> loop.execute(task));
     }
 
     public Engine engine() {
@@ -204,7 +223,7 @@ public final class WasmHost implements EngineHost {
 
     /** Closes the database, and then runs {@code done}. Loop only. */
     public void close(Runnable done) {
-        engineCalls.close(() -> {
+        engineCalls.close(() -> engine.logins().close(() -> {
             try {
                 loop.close();
                 engine.database().close();
@@ -212,7 +231,7 @@ public final class WasmHost implements EngineHost {
             } finally {
                 done.run();
             }
-        });
+        }));
         engine.stop();
     }
 }

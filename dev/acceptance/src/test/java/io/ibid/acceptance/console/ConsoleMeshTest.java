@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

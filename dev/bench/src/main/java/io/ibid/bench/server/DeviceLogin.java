@@ -4,7 +4,7 @@ import io.ibid.bench.links.LoginWebhook;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

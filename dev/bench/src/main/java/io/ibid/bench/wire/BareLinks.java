@@ -31,7 +31,7 @@ final class BareLinks implements AutoCloseable {
     private record End(ExecutorService loop, Transport transport) {
         static End open() {
             ExecutorService loop = Executors.newSingleThreadExecutor();
-            return new End(loop, new Transport(loop, loop, "links", deviceKeys(), "links", null));
+            return new End(loop, new Transport(loop, loop, deviceKeys(), "links", null));
         }
 
         private static KeyPair deviceKeys() {

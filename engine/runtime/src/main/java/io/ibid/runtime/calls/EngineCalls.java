@@ -1,5 +1,10 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.runtime.link.ServerAddress;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import io.ibid.runtime.Engine;
 
 /** Registers the calls that every host has, and ends them when the database closes. Loop only. */
@@ -7,7 +12,11 @@ public final class EngineCalls {
     private final Calls calls;
     private final StoreCalls store;
 
-    public EngineCalls(Engine engine, Calls calls, Failover failover) {
+    /** The tasks that wait for the kept login to take effect; null once it has. */
+    private @Nullable List<Runnable> held = new ArrayList<>();
+
+    /** @param server the server at which the application logs in; null if the database has none */
+    public EngineCalls(Engine engine, Calls calls, Failover failover, @Nullable ServerAddress server) {
         this.calls = calls;
         this.store = new StoreCalls(engine, failover);
         store.register(calls);
@@ -18,6 +27,30 @@ public final class EngineCalls {
         new ConnectionRequests(engine).register(calls);
         new SmallPeerInfoCalls(engine.database()).register(calls);
         new StorageCalls(engine.host().machine(), engine.env().offload()).register(calls);
+        new SyncCalls(engine, failover, server).register(calls);
+        if (server != null) {
+            engine.database().sync().deliveries().expectServer();
+            engine.logins().expect(server);
+        }
+        engine.logins().whenApplied(failure -> release());
+    }
+
+    /**
+     * Runs the tasks in order, once the kept login is in effect. The host must pass every call through here, because a
+     * crash may have come before the former user's work was hidden.
+     */
+    public void whenReady(Runnable task) {
+        if (held == null) {
+            task.run();
+        } else {
+            held.add(task);
+        }
+    }
+
+    private void release() {
+        List<Runnable> tasks = Objects.requireNonNull(held);
+        held = null;
+        tasks.forEach(Runnable::run);
     }
 
     /** Cancels all calls, rolls back the open transactions, and runs {@code done} once the queued writes are durable. */

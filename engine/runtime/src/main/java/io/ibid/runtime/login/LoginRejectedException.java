@@ -10,12 +10,12 @@ public final class LoginRejectedException extends CredentialRejectedException {
 
     private final @Nullable String clientInfo;
 
-    public LoginRejectedException(Kind kind, String reason, @Nullable String clientInfo) {
+    LoginRejectedException(Kind kind, String reason, @Nullable String clientInfo) {
         super(kind, "the server rejected the login: " + reason);
         this.clientInfo = clientInfo;
     }
 
-    /** The provider's JSON for the application; null if there is none. */
+    /** Returns the provider's JSON for the application; null if there is none. */
     public @Nullable String clientInfo() {
         return clientInfo;
     }

@@ -1,5 +1,8 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.transport.Transport;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Links;
@@ -28,7 +31,7 @@ final class JvmHost implements EngineHost {
     private final DatabaseOptions options;
     private final DatabaseDirectory directory;
     private final DatabaseThreads threads;
-    private final Links links;
+    private final Transport transport;
 
     /** Still under construction when this host is created. */
     private final OpenDatabase database;
@@ -37,12 +40,12 @@ final class JvmHost implements EngineHost {
             DatabaseOptions options,
             DatabaseDirectory directory,
             DatabaseThreads threads,
-            Links links,
+            Transport transport,
             OpenDatabase database) {
         this.options = options;
         this.directory = directory;
         this.threads = threads;
-        this.links = links;
+        this.transport = transport;
         this.database = database;
     }
 
@@ -55,7 +58,7 @@ final class JvmHost implements EngineHost {
                 threads.workers(),
                 options.leadership() == null ? threads.workers() : threads.transfers(),
                 threads.syncs(),
-                links,
+                transport,
                 directory.deviceKey(),
                 directory.blobs(),
                 directory.durable(),
@@ -76,6 +79,11 @@ final class JvmHost implements EngineHost {
     @Override
     public Machine machine() {
         return new JvmMachine(directory.path(), isInMemory());
+    }
+
+    @Override
+    public LoginHost logins() {
+        return transport.loginHost(new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()));
     }
 
     @Override

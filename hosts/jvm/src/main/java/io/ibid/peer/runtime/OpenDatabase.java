@@ -134,11 +134,9 @@ public final class OpenDatabase implements AutoCloseable {
         this.transport = new Transport(
                 loop,
                 loop::runSoonWhileOpen,
-                options.databaseId(),
                 directory.deviceKey().pair(),
                 directory.deviceKey().peerKey(),
                 options.sharedKey());
-        transport.logins().keepIn(new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()));
         try {
             this.engine = new Engine(new JvmHost(options, directory, threads, transport, this));
         } catch (Throwable e) {
@@ -146,6 +144,7 @@ public final class OpenDatabase implements AutoCloseable {
             throw e;
         }
         this.database = engine.database();
+        transport.useLogins(engine.logins());
         keepReserve();
         if (options.server()) {
             loadStoredSettings();
@@ -154,7 +153,7 @@ public final class OpenDatabase implements AutoCloseable {
         }
         DeviceLogs logs = new DeviceLogs(this, engine, options.server());
         this.sync = new SyncControl(
-                database, loop, transport, engine.gate(), lanSetup(options, directory), this::closedError, logs::start);
+                database, loop, transport, engine.dialling(), engine.gate(), lanSetup(options, directory), this::closedError, logs::start);
 
         this.localState =
                 new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);

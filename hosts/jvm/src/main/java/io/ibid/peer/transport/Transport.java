@@ -1,5 +1,11 @@
 package io.ibid.peer.transport;
 
+import java.util.Objects;
+import java.security.GeneralSecurityException;
+import io.ibid.peer.transport.tls.P256Signatures;
+import io.ibid.runtime.login.LoginStore;
+import io.ibid.runtime.login.LoginHost;
+import io.ibid.runtime.login.Logins;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -20,7 +26,7 @@ import io.ibid.peer.transport.link.SocketWire;
 import io.ibid.peer.transport.link.WebSocketWire;
 import io.ibid.peer.transport.link.Wire;
 import io.ibid.peer.transport.login.LoginClient;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.CustomTransports;
 import io.ibid.peer.transport.stream.Loopback;
@@ -67,7 +73,8 @@ public final class Transport implements Links, AutoCloseable {
     private final String peerKey;
     private final WebClient web = new WebClient();
     private final CustomTransports custom = new CustomTransports();
-    private final Logins logins;
+    private final KeyPair device;
+    private final BlockingLogins logins;
     private final Tls tls;
     private final PeerAuthenticator authenticator;
     private final TunnelTls tunnelTls;
@@ -106,17 +113,17 @@ public final class Transport implements Links, AutoCloseable {
     public Transport(
             Executor loop,
             Executor soon,
-            String databaseId,
             KeyPair device,
             String peerKey,
             @Nullable SharedKey shared) {
         Rejections rejections = new Rejections();
         this.peerKey = peerKey;
-        this.logins = new Logins(new LoginClient(web, databaseId, device, peerKey), this::onIdentityChanged);
+        this.device = device;
+        this.logins = new BlockingLogins(loop);
         this.tls = new Tls(device, shared);
         this.authenticator = new PeerAuthenticator(tls, logins);
         this.tunnelTls = new TunnelTls(device, peerKey, shared, authenticator::identity);
-        this.links = new OpenLinks(loop, soon, rejections, () -> credentialListener.run());
+        this.links = new OpenLinks(loop, soon, rejections);
         this.incoming = new IncomingConnections(authenticator, links, rejections);
     }
 
@@ -137,17 +144,12 @@ public final class Transport implements Links, AutoCloseable {
         return tls.isPrivacyStrict();
     }
 
-    /** Sets the number that later logins and WebSockets send to load balancers in a header; 0 for none. */
-    public void setRoutingHint(long hint) {
-        web.setRoutingHint(hint);
-    }
-
     /** Secures tunnels with the credentials that secure this peer's links. */
     public TunnelSecurity tunnelSecurity() {
         return tunnelTls;
     }
 
-    /** See {@code SyncControl.addTransport}. It is dialled once its address is among the configured ones. */
+    /** See {@code SyncControl.addTransport}. It is dialled once {@link #dialCustom} has named its address. */
     public void addCustom(CustomTransport transport) {
         if (!mayLeaveMachine()) {
             throw new IbidException(
@@ -167,15 +169,49 @@ public final class Transport implements Links, AutoCloseable {
         return custom.addresses();
     }
 
-    /** The logins at servers. */
-    public Logins logins() {
+    /** Returns this transport's effects for the database's logins, which are saved in the store. */
+    public LoginHost loginHost(LoginStore store) {
+        return new LoginHost(peerKey, this::sign, PeerCredential::read, store, new LoginClient(web), this::offload);
+    }
+
+    private byte[] sign(byte[] challenge) {
+        try {
+            return P256Signatures.signInDer(device.getPrivate(), challenge);
+        } catch (GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "the device key cannot sign: " + e.getMessage(), e);
+        }
+    }
+
+    private void offload(Runnable work, Consumer<@Nullable Throwable> done) {
+        Platform.current().startIo("ibid-login", () -> {
+            try {
+                work.run();
+            } catch (Throwable e) { // the loop reports it
+                links.onLoop(() -> done.accept(e));
+                return;
+            }
+            links.onLoop(() -> done.accept(null));
+        });
+    }
+
+    /** Authenticates with these logins from now on. Call it once, before the loop uses them. */
+    public void useLogins(Logins ofDatabase) {
+        logins.attach(ofDatabase, this::onIdentityChanged);
+    }
+
+    /** Returns the logins at servers. */
+    public BlockingLogins logins() {
         return logins;
     }
 
     /** See {@code SyncControl.actAsServer}. */
     public void actAsServer(Authorities authorities, boolean requiresCredentials) {
-        authenticator.actAsServer(authorities.serverIdentity(
-                PeerKey.parse(peerKey), requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT));
+        Identity identity = authorities.serverIdentity(
+                PeerKey.parse(peerKey), requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT);
+        // The database must know the credential before a link can show it.
+        logins.post(on -> on.identifyAsServer(Objects.requireNonNull(identity.credential())));
+        authenticator.actAsServer(identity);
         onIdentityChanged();
     }
 
@@ -211,9 +247,7 @@ public final class Transport implements Links, AutoCloseable {
         return links.identityMetadata();
     }
 
-    /**
-     * The listener is called whenever {@link #credential} may have changed, and before any link starts or is renewed.
-     */
+    /** Sets the listener that runs whenever {@link #credential} may have changed. It must not block. */
     public void whenCredentialChanges(Runnable listener) {
         credentialListener = listener;
     }
@@ -230,11 +264,14 @@ public final class Transport implements Links, AutoCloseable {
 
     /**
      * Names the addresses that the application has configured and that are being dialled. Any other address counts as
-     * discovered: the peer there is a server only if its certificate says so. Not on the loop.
+     * discovered: the peer there is a server only if its certificate says so.
      */
     public void setConfiguredAddresses(Collection<String> addresses) {
         configuredAddresses = Set.copyOf(addresses);
-        logins.onDialling(addresses);
+    }
+
+    /** Opens the streams of the custom transports among these addresses, and closes the others. Not on the loop. */
+    public void dialCustom(Collection<String> addresses) {
         custom.onDialling(addresses);
     }
 
@@ -357,7 +394,7 @@ public final class Transport implements Links, AutoCloseable {
      */
     private void dialUrl(ServerAddress url, Dialler dialler) throws IOException {
         boolean mayBePeer = authenticator.hasCredentialBesides(url)
-                && !logins.isKnownServer(url)
+                && !logins.view().isKnownServer(url)
                 && authenticator.usesTls(Loopback.hosts(url));
         MessagePipe socket = mayBePeer ? WebSocketWire.dialPeer(web, url) : null;
         if (socket == null) {
@@ -386,7 +423,7 @@ public final class Transport implements Links, AutoCloseable {
 
     private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
         Loopback.requireUnlessSecure(server);
-        ShownToken token = new ShownToken(logins, server, logins.credential(server));
+        ShownToken token = new ShownToken(logins, server, logins.awaitToken(server));
         links.start(WebSocketWire.dial(web, server, token.bytes(), token::refused), true, token, dialler::connected);
     }
 

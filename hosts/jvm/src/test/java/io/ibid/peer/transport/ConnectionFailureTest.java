@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.runtime.thread.SystemClock;
 import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_INTERVAL_MS;
@@ -11,8 +12,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -278,9 +279,10 @@ class ConnectionFailureTest {
 
     @Test
     void a_login_ends_by_the_wall_clock_too() {
-        long inAnHourNs = System.nanoTime() + 3_600_000_000_000L;
-        Login.Lifetime afterSleep = new Login.Lifetime(3_600_000, inAnHourNs, System.currentTimeMillis() - 1);
-        assertThat(new Login("j", "u", null, null, true, "", afterSleep, null).left())
+        SystemClock clock = new SystemClock();
+        ServerLogin.Lifetime afterSleep =
+                new ServerLogin.Lifetime(clock, 3_600_000, clock.monotonicMs() + 3_600_000, clock.wallMs() - 1);
+        assertThat(new ServerLogin("j", "u", null, null, true, "", afterSleep, null).left())
                 .isZero();
     }
 }

@@ -43,7 +43,7 @@ final class LoginDiscoveryTest {
     private OpenDatabase start(String name) {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(directory.resolve(name), "shop"));
         devices.add(device);
-        device.sync().logins().expect(service.address, () -> {});
+        device.sync().logins().expect(service.address);
         device.sync().configureLan(LanMode.MDNS, 0);
         device.sync().start(List.of(), List.of());
         return device;

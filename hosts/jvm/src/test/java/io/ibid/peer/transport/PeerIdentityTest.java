@@ -15,8 +15,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -161,7 +161,7 @@ class PeerIdentityTest {
         service.close();
 
         OpenDatabase restarted = open(till);
-        restarted.sync().logins().expect(service.address, () -> {});
+        restarted.sync().logins().expect(service.address);
         assertThat(restarted.sync().hasCredential()).isTrue();
         assertFlows(dial(restarted, other), other, "a");
         assertThat(transports).containsOnly("tls");
@@ -176,7 +176,7 @@ class PeerIdentityTest {
     @Test
     void a_device_with_a_server_accepts_no_stranger_before_its_login_after_it_or_after_its_end() throws Exception {
         OpenDatabase device = device();
-        device.sync().logins().expect(service.address, () -> {});
+        device.sync().logins().expect(service.address);
         insert(listening(device), "secret");
         assertRejectsStranger(device);
 
@@ -299,7 +299,7 @@ class PeerIdentityTest {
 
         service.accept(device.peerKey(), grant(Permissions.ALL, System.currentTimeMillis()), 3_600);
         Wait.until(() -> {
-            Login login = device.sync().logins().current(service.address);
+            ServerLogin login = device.sync().logins().current(service.address);
             return login != null && login.left().toMinutes() > 1;
         });
         assertFlows(device, other, "a");

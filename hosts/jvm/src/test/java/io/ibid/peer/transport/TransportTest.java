@@ -12,7 +12,7 @@ import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
@@ -46,7 +46,7 @@ class TransportTest {
     private static final PeerAddress ANY_PORT = PeerAddress.parse("127.0.0.1:0");
 
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
-    private final Transport transport = new Transport(loop, loop, "t", TestKeys.device(), "pk", null);
+    private final Transport transport = new Transport(loop, loop, TestKeys.device(), "pk", null);
 
     @AfterEach
     void close() {
@@ -141,15 +141,9 @@ class TransportTest {
     void the_loop_learns_of_a_login_before_a_link_shows_it(@TempDir Path folder) throws Exception {
         KeyPair keys = TestKeys.device();
         String peerKey = PeerKey.of(TestKeys.point(keys)).toString();
-        Transport till = new Transport(loop, loop, "shop", keys, peerKey, null);
+        Transport till = new Transport(loop, loop, keys, peerKey, null);
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        Thread loggingIn = Thread.currentThread();
-        till.whenCredentialChanges(() -> {
-            // The thread that logs in stands still before it tells the loop.
-            if (!Thread.currentThread().equals(loggingIn) && till.credential() != null) {
-                loop.execute(() -> events.add("login"));
-            }
-        });
+        TestLogins.attach(till, loop, "{}", login -> events.add("login"));
         try (MockIdentityService service = new MockIdentityService(folder)) {
             service.accept(peerKey, MockIdentityService.grant(Permissions.ALL, System.currentTimeMillis()), 3_600);
             till.logins().login(service.address, Logins.DEVELOPMENT, "token");
@@ -273,7 +267,7 @@ class TransportTest {
             loop.execute(task);
         };
         Recorder accepting = new Recorder();
-        try (Transport flooded = new Transport(watched, watched, "t", TestKeys.device(), "pk", null);
+        try (Transport flooded = new Transport(watched, watched, TestKeys.device(), "pk", null);
                 Socket flood = new Socket(
                         InetAddress.getLoopbackAddress(),
                         flooded.listen(ANY_PORT, accepting::connected).address().port())) {

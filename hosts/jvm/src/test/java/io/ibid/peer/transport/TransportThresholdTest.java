@@ -35,10 +35,13 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.link.Rejections;
-import io.ibid.peer.transport.login.ExpirationCall;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.LoginRenewal;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.ExpirationThread;
+import io.ibid.runtime.login.ExpirationHandler;
+import io.ibid.runtime.login.ExpirationHandlers;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.MessagePipe;
@@ -134,8 +137,13 @@ class TransportThresholdTest {
         final PeerAddress address;
 
         Network(Tuning tuning, @Nullable SharedKey key) {
+            this(tuning, key, "{}");
+        }
+
+        Network(Tuning tuning, @Nullable SharedKey key, String keptLogins) {
             scope = tuning.install();
-            transport = new Transport(loop, loop, "t", TestKeys.device(), "pk", key);
+            transport = new Transport(loop, loop, TestKeys.device(), "pk", key);
+            TestLogins.attach(transport, loop, keptLogins, login -> {});
             transport.whenHandshakeFails((from, failure) -> far.failed(failure));
             address = transport
                     .listen(PeerAddress.parse("127.0.0.1:0"), far::connected)
@@ -149,6 +157,30 @@ class TransportThresholdTest {
 
         Socket rawClient() throws IOException {
             return new Socket(InetAddress.getLoopbackAddress(), address.port());
+        }
+
+        /** Adds an expiration handler for the server, and lets the logins treat that server as dialled. */
+        void askToLogIn(ServerAddress server, String name, Callable<CompletionStage<Void>> application) {
+            ExpirationHandler handler = new ExpirationHandler() {
+                @Override
+                public Runnable call(Duration left, Runnable done) {
+                    return new ExpirationThread(application, () -> loop.execute(done)).start();
+                }
+
+                @Override
+                public String name() {
+                    return name;
+                }
+
+                @Override
+                public String resultName() {
+                    return "stage";
+                }
+            };
+            transport.logins().post(logins -> {
+                logins.handlers(server).add(handler);
+                logins.setDialled(List.of(server.toString()));
+            });
         }
 
         String failureOfDialling(String url) throws InterruptedException {
@@ -378,42 +410,41 @@ class TransportThresholdTest {
     }
 
     private void renewalsBackOffUpToABound() throws InterruptedException {
-        Login halfOver = new Login("j", "u", null, null, true, "", Login.Lifetime.of(3_600_000, 1_000_000), null);
-        Semaphore slowRequests = new Semaphore(0);
-        AtomicReference<Thread> slowThread = new AtomicReference<>();
-        LoginRenewal slow = new LoginRenewal("slow", () -> halfOver, left -> {
-            slowThread.set(Thread.currentThread());
-            slowRequests.release();
-        });
-        try (Tuning.Scope scope =
-                production.with(LOGIN_RENEWAL_BACKOFF_MS, 60_000).install()) {
-            slow.start();
-            slowRequests.acquire();
-            Wait.until(slowThread.get()::getState, Thread.State.TIMED_WAITING::equals);
+        ServerAddress server = ServerAddress.parse("http://127.0.0.1:1");
+        String halfOver = """
+                {"%s": {"credential": "j", "userId": "u", "lifeMs": 3600000, "expiresAtMs": %d}}
+                """.formatted(server, System.currentTimeMillis() + 1_000_000);
+        for (int backoffMs : List.of(60_000, 10)) {
+            try (Network network = new Network(production.with(LOGIN_RENEWAL_BACKOFF_MS, backoffMs), null, halfOver)) {
+                Semaphore requests = new Semaphore(0);
+                network.askToLogIn(server, "Idle", () -> {
+                    requests.release();
+                    return CompletableFuture.completedStage(null);
+                });
+                requests.acquire(backoffMs == 10 ? 10 : 1);
+                if (backoffMs > 10) {
+                    assertThat(requests.tryAcquire(200, TimeUnit.MILLISECONDS)).isFalse();
+                }
+            }
         }
-        try (Tuning.Scope scope = production.with(LOGIN_RENEWAL_BACKOFF_MS, 10).install()) {
-            Semaphore requests = new Semaphore(0);
-            LoginRenewal quick = new LoginRenewal("quick", () -> halfOver, left -> requests.release());
-            quick.start();
-            requests.acquire(10);
-            quick.stop();
-        }
-        slow.stop();
-        assertThat(slowRequests.availablePermits()).isZero();
     }
 
     private void anExpirationHandlerThatHangsIsGivenUp() throws InterruptedException {
         try (Network network = new Network(production.with(LOGIN_HANDLER_MS, 300), null);
-                LogLines log = new LogLines(ExpirationCall.class.getName())) {
-            Logins logins = network.transport.logins();
-            ServerAddress server = ServerAddress.parse("http://127.0.0.1:1");
-            new ExpirationCall(logins, server, "Prompt")
-                    .run(() -> CompletableFuture.completedStage(null), Duration.ZERO);
-            new ExpirationCall(logins, server, "Silent").run(CompletableFuture::new, Duration.ZERO);
-            new ExpirationCall(logins, server, "Blocking")
-                    .run(() -> new LinkedBlockingQueue<CompletionStage<Void>>().take(), Duration.ZERO);
+                LogLines log = new LogLines(ExpirationHandlers.class.getName())) {
+            network.askToLogIn(ServerAddress.parse("http://127.0.0.1:1"), "Silent", CompletableFuture::new);
             log.await("The expiration handler Silent has not completed within 300 ms", 1);
+
+            CountDownLatch interrupted = new CountDownLatch(1);
+            network.askToLogIn(ServerAddress.parse("http://127.0.0.1:2"), "Blocking", () -> {
+                try {
+                    return new LinkedBlockingQueue<CompletionStage<Void>>().take();
+                } finally {
+                    interrupted.countDown();
+                }
+            });
             log.await("The expiration handler Blocking has not completed within 300 ms", 1);
+            interrupted.await();
         }
     }
 

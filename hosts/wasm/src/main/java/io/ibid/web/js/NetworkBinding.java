@@ -1,5 +1,6 @@
 package io.ibid.web.js;
 
+import io.ibid.runtime.login.LoginHttp;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.web.sync.Network;
@@ -51,7 +52,7 @@ public final class NetworkBinding implements Network {
     }
 
     @Override
-    public Request request(String url, @Nullable String json, ResponseListener listener) {
+    public Request request(String url, @Nullable String json, LoginHttp.Listener listener) {
         JsRequest request = host.request(
                 url,
                 json,

@@ -1,5 +1,6 @@
 package io.ibid.web.sync;
 
+import io.ibid.runtime.login.LoginHttp;
 import io.ibid.core.env.ConnectionFailure;
 import org.jspecify.annotations.Nullable;
 
@@ -9,21 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Network {
     /** @param json the body of a POST; null for a GET */
-    Request request(String url, @Nullable String json, ResponseListener listener);
+    Request request(String url, @Nullable String json, LoginHttp.Listener listener);
 
     /** @param probeUrl a GET that explains a failed dial, of which a WebSocket tells nothing */
     Socket connect(String url, String probeUrl, SocketListener listener);
 
     interface Request {
         void close();
-    }
-
-    interface ResponseListener {
-        void onBytes(byte[] piece);
-
-        void onComplete(int status);
-
-        void onFailure(ConnectionFailure failure);
     }
 
     interface Socket {

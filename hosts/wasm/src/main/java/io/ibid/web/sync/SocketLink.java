@@ -13,7 +13,6 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Timers.Timer;
-import io.ibid.peer.transport.login.LoginProtocol;
 import io.ibid.runtime.link.FrameCodec;
 import io.ibid.runtime.link.FrameException;
 import io.ibid.runtime.link.ServerAddress;
@@ -70,8 +69,8 @@ final class SocketLink implements Link, Network.SocketListener {
     private long longestSilenceMs;
 
     /** @param allowanceMs the {@link #nextAllowanceMs} of the previous link to this server, or 0 */
-    SocketLink(ServerClient client, ServerAddress server, Owner owner, long allowanceMs, Links.Dialler dialler) {
-        this.loop = client.loop;
+    SocketLink(Loop loop, ServerClient client, ServerAddress server, Owner owner, long allowanceMs, Links.Dialler dialler) {
+        this.loop = loop;
         this.server = server;
         this.owner = owner;
         this.allowanceMs = allowanceMs;
@@ -80,8 +79,7 @@ final class SocketLink implements Link, Network.SocketListener {
                 loop.after(
                         CONNECT_TIMEOUT_MS.value(),
                         () -> end(new ConnectionFailure(Kind.NO_RESPONSE, "the connection timed out"))));
-        this.socket = client.network.connect(
-                client.urlOf(server.uri()), client.urlOf(server.http(LoginProtocol.CHALLENGE_PATH)), this);
+        this.socket = client.connect(server, this);
     }
 
     @Override

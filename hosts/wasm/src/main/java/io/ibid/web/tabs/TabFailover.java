@@ -1,5 +1,6 @@
 package io.ibid.web.tabs;
 
+import io.ibid.runtime.login.LoginStore;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Indexing;
 import io.ibid.core.env.Logs;
@@ -37,6 +38,7 @@ public final class TabFailover implements Failover {
     private final Database database;
     private final Offload offload;
     private final SharedSettings settings;
+    private final LastLogout lastLogout;
     private final PagePings pings = new PagePings();
 
     /** Null until the first write, so that the first read of a page does not wait for them. */
@@ -45,7 +47,8 @@ public final class TabFailover implements Failover {
     /** The state on which the lock holder has decided a change with receipts; null if it has not. */
     private @Nullable Published decidedOn;
 
-    public TabFailover(Engine engine) {
+    public TabFailover(Engine engine, LoginStore logoutStore) {
+        this.lastLogout = new LastLogout(logoutStore, engine.env().clock().wallMs());
         this.database = engine.database();
         this.offload = engine.env().offload();
         this.settings = new SharedSettings(database, engine.env().clock());
@@ -216,5 +219,35 @@ public final class TabFailover implements Failover {
     @Override
     public void onDisconnect(Predicate<String> hasQueuedCalls) {
         receipts().trim(hasQueuedCalls);
+    }
+
+    @Override
+    public long startDelayMs(Call start) {
+        return lastLogout.startDelayMs(start);
+    }
+
+    @Override
+    public boolean isVoided(Call call) {
+        return lastLogout.isVoided(call);
+    }
+
+    @Override
+    public boolean hasRun(Call logout) {
+        return lastLogout.hasRun(logout);
+    }
+
+    @Override
+    public void onLogout(Call logout) {
+        lastLogout.onLogout(logout);
+    }
+
+    @Override
+    public void saveLogout() {
+        lastLogout.saveLogout();
+    }
+
+    @Override
+    public long logoutMs() {
+        return lastLogout.logoutMs();
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.web.sync;
 
+import io.ibid.runtime.login.LoginHttp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A network on which only the test responds. */
 public final class FakeNetwork implements Network {
-    record FakeRequest(String url, ResponseListener listener) {
+    record FakeRequest(String url, LoginHttp.Listener listener) {
         void respond(int status, String body) {
             listener.onBytes(body.getBytes(UTF_8));
             listener.onComplete(status);
@@ -48,7 +49,7 @@ public final class FakeNetwork implements Network {
     final List<FakeSocket> sockets = new ArrayList<>();
 
     @Override
-    public Request request(String url, @Nullable String json, ResponseListener listener) {
+    public Request request(String url, @Nullable String json, LoginHttp.Listener listener) {
         requests.add(new FakeRequest(url, listener));
         return () -> {};
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
-import io.ibid.peer.transport.login.LoginProtocol;
+import io.ibid.runtime.login.LoginProtocol;
 import io.ibid.peer.transport.tls.EncodedCredential;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.web.engine.TestLoop;
@@ -62,10 +62,10 @@ class SocketLinkTest {
     }
 
     private SocketLink dial(long allowanceMs) {
-        LoginProtocol protocol = new LoginProtocol("shop", "pk", challenge -> challenge, EncodedCredential::read);
         Recorder recorder = new Recorder();
         return new SocketLink(
-                new ServerClient(host.loop(), network, protocol),
+                host.loop(),
+ new ServerClient(network),
                 ServerAddress.parse("http://localhost"),
                 recorder,
                 allowanceMs,

@@ -1,5 +1,6 @@
 package io.ibid.web.sync;
 
+import io.ibid.web.tabs.LastLogout;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -7,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.RenewalSchedule;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
@@ -69,7 +70,7 @@ class SyncCallsTest {
         engine.host.advance(LOGIN_HANDLER_MS.value());
         assertThat(first.events()).hasSize(1);
         assertThat(second.events()).isEmpty();
-        engine.host.advance(RenewalSchedule.INTERVAL_MS);
+        engine.host.advance(Logins.CHECK_INTERVAL_MS);
         assertThat(second.events()).hasSize(1);
         engine.page.disconnect("b");
         assertThat(first.events()).hasSize(2);
@@ -138,7 +139,7 @@ class SyncCallsTest {
                 "{'urls': ['ws://localhost/'], 'routingHint': 7, 'syncGroup': 0, 'retryIntervalMs': 0}");
         logIn("ann");
         Sent first = call("a", "sync.start", "{'sinceMs': 0}");
-        engine.host.advance(SyncCalls.TAKEOVER_MS - 1);
+        engine.host.advance(LastLogout.TAKEOVER_MS - 1);
         Sent second = call("b", "sync.start", "{'sinceMs': 0}");
         assertThat(network.sockets).isEmpty();
         engine.host.advance(1_000);

@@ -19,7 +19,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.runtime.encryption.EncryptionKey;
@@ -222,10 +222,10 @@ class ClusterNodeTest {
     /** What a device gets with a login at this server. */
     private static List<SecretKey> discoverySecrets(Node node) throws IOException {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
-            PeerCredential login = device.sync()
+            PeerCredential login = (PeerCredential) device.sync()
                     .logins()
                     .login(ServerAddress.parse("http://127.0.0.1:" + node.server.port()), Logins.DEVELOPMENT, "token")
-                    .peerCredential();
+                    .certified();
             assertThat(login.discoverySecret()).isNotNull();
             return login.discoverySecrets();
         }

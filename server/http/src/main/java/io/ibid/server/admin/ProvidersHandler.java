@@ -2,7 +2,7 @@ package io.ibid.server.admin;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.auth.DatabaseProviders;
 import io.ibid.server.auth.DeviceCredentials;

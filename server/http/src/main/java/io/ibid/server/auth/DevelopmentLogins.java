@@ -7,7 +7,7 @@ import io.helidon.http.Headers;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.ibid.core.revocation.Revocations;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Principal;

@@ -4,7 +4,7 @@ import io.helidon.http.Headers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.link.Rejections;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;

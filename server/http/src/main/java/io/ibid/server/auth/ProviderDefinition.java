@@ -2,7 +2,7 @@ package io.ibid.server.auth;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.server.http.Fields;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;

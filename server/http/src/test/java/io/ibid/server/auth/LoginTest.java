@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.peer.transport.login.Logins.DEVELOPMENT;
+import static io.ibid.runtime.login.Logins.DEVELOPMENT;
 import static io.ibid.server.auth.FakeProvider.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

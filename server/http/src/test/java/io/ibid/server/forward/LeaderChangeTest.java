@@ -1,5 +1,6 @@
 package io.ibid.server.forward;
 
+import io.ibid.peer.transport.login.BlockingLogins;
 import static io.ibid.server.RealServer.KEY;
 import static io.ibid.server.forward.FakeCluster.count;
 import static io.ibid.server.forward.FakeCluster.field;
@@ -24,7 +25,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.link.ServerAddress;
@@ -502,7 +503,7 @@ class LeaderChangeTest {
                 .isEqualTo(200);
         cluster.lead("demo", front);
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
-            Logins logins = device.sync().logins();
+            BlockingLogins logins = device.sync().logins();
             ServerAddress entry = ServerAddress.parse(leader.member.url());
             assertThatThrownBy(() -> logins.login(entry, Logins.DEVELOPMENT, "any"))
                     .hasMessageContaining("does not match");

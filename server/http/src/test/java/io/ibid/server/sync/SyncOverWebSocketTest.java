@@ -18,8 +18,8 @@ import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.link.Wire;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
@@ -152,11 +152,11 @@ class SyncOverWebSocketTest {
     @Test
     @Tag("slow")
     void a_login_tells_who_the_user_is_and_how_long_it_lasts() throws IOException {
-        Login login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
+        ServerLogin login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));
         assertThat(login.toString()).doesNotContain(login.credential());
         assertThat(device.sync().logins().current(address())).isEqualTo(login);
-        device.sync().logins().forget(address());
+        device.sync().logins().logOut(address());
         assertThat(device.sync().logins().current(address())).isNull();
     }
 

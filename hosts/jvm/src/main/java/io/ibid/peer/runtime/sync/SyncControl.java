@@ -17,7 +17,7 @@ import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.link.Wire;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -34,7 +34,7 @@ import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.ConnectionQuestion;
 import io.ibid.runtime.sync.LanStatus;
-import io.ibid.runtime.sync.PublishedLogin;
+import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.SyncState;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -57,9 +57,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl implements SyncState {
-    /** A loop that has ended runs no more tasks, so a wait for one looks at the phase this often. */
-    private static final long CLOSE_CHECK_MS = 100;
-
     /**
      * STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait
      * for it.
@@ -73,6 +70,7 @@ public final class SyncControl implements SyncState {
     private final Database database;
     private final Loop loop;
     private final Transport transport;
+    private final Dialling dialling;
     private final ConnectionGate gate;
     private final Supplier<IbidException> closedError;
     private final Runnable onStart;
@@ -81,12 +79,6 @@ public final class SyncControl implements SyncState {
     private final Acknowledgements acknowledgements;
     /** Empty unless ACTIVE. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
-    /** Loop only. */
-    private final Set<String> dialled = new LinkedHashSet<>();
-
-    private final Object publishing = new Object();
-    /** The login that the core knows of; replaced under {@link #publishing}. */
-    private volatile PublishedLogin published = PublishedLogin.none();
 
     private List<String> configured = List.of();
     private volatile Phase phase = Phase.STOPPED;
@@ -96,6 +88,7 @@ public final class SyncControl implements SyncState {
             Database database,
             Loop loop,
             Transport transport,
+            Dialling dialling,
             ConnectionGate gate,
             LanSetup lanSetup,
             Supplier<IbidException> closedError,
@@ -103,6 +96,7 @@ public final class SyncControl implements SyncState {
         this.database = database;
         this.loop = loop;
         this.transport = transport;
+        this.dialling = dialling;
         this.gate = gate;
         this.closedError = closedError;
         this.onStart = onStart;
@@ -113,70 +107,16 @@ public final class SyncControl implements SyncState {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
         this.acknowledgements = new Acknowledgements(database.sync().status());
-        transport.logins().keepRevocationsIn(new DatabaseRevocations(database.revocations(), loop));
+        dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
-        transport.whenCredentialChanges(this::publishCredential);
+        transport.whenCredentialChanges(this::onCredentialChanged);
         transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }
 
-    /**
-     * Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order.
-     */
-    private void publishCredential() {
-        synchronized (publishing) {
-            PublishedLogin next = published.next(transport.credential());
-            if (next != null) {
-                published = next;
-                loop.execute(() -> next.applyTo(database));
-                lan.wakeUp();
-            }
-        }
-        radios.values().forEach(RadioTransport::wakeUp); // also for a credential that is the same, but revoked
-    }
-
-    /**
-     * Waits until statements see only what the present login may see, or the storage has rejected that change.
-     *
-     * @return null if the login is in effect, and otherwise why it is not. It then takes effect later by itself
-     */
-    public @Nullable IbidException awaitLoginApplied() {
-        publishCredential();
-        PublishedLogin login = published;
-        CountDownLatch outcome = new CountDownLatch(1);
-        login.whenDecided(outcome::countDown);
-        try {
-            while (outcome.getCount() > 0 && !outcome.await(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS)) {
-                if (phase == Phase.CLOSED) {
-                    return closedError.get();
-                }
-            }
-            return login.failure();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED, "The wait for the login to take effect was interrupted", e);
-        }
-    }
-
-    /**
-     * The user to show as logged in, given the user of a valid login: the former user or nobody, until that login has
-     * taken effect.
-     */
-    public @Nullable String userInEffect(String loggedIn) {
-        return published.userInEffect(loggedIn, transport.credential());
-    }
-
-    /**
-     * Discards the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the
-     * caller may hold.
-     */
-    public void logOut(ServerAddress server) {
-        logins().forget(server);
-        synchronized (this) {
-            if (phase != Phase.CLOSED) {
-                onLoop(() -> {}); // the logout has then queued for the write lock
-            }
-        }
+    /** Discovery and radios announce themselves with the credential's secrets. */
+    private void onCredentialChanged() {
+        lan.wakeUp();
+        radios.values().forEach(RadioTransport::wakeUp);
     }
 
     /** See {@link Acknowledgements#has}. */
@@ -231,7 +171,7 @@ public final class SyncControl implements SyncState {
 
     /** Sets the number that later logins and WebSockets send to load balancers in a header; 0 for none. */
     public void setRoutingHint(long hint) {
-        transport.setRoutingHint(hint);
+        logins().post(on -> on.setRoutingHint(hint));
     }
 
     /**
@@ -258,7 +198,7 @@ public final class SyncControl implements SyncState {
     private void redial() {
         if (phase == Phase.ACTIVE) {
             configure(configured);
-            onLoop(this::dial);
+            dial();
         }
     }
 
@@ -301,7 +241,7 @@ public final class SyncControl implements SyncState {
     }
 
     /** The logins at servers that are dialled by URL. */
-    public Logins logins() {
+    public BlockingLogins logins() {
         return transport.logins();
     }
 
@@ -343,7 +283,6 @@ public final class SyncControl implements SyncState {
             return;
         }
         List<String> addresses = normalized(connect);
-        publishCredential();
         try {
             new LinkedHashSet<>(listen).forEach(this::open);
         } catch (RuntimeException e) {
@@ -352,10 +291,7 @@ public final class SyncControl implements SyncState {
         }
         phase = Phase.ACTIVE;
         configure(addresses);
-        onLoop(() -> {
-            dial();
-            database.sync().start();
-        });
+        dial();
         lan.start();
         radios.values().forEach(RadioTransport::start);
     }
@@ -384,12 +320,12 @@ public final class SyncControl implements SyncState {
             trying(() -> addresses.addAll(normalized(List.of(address))), failed);
         }
         configure(addresses);
-        onLoop(this::dial);
+        dial();
     }
 
     private void configure(List<String> addresses) {
         configured = addresses;
-        transport.setConfiguredAddresses(addressesToDial());
+        transport.dialCustom(addressesToDial());
     }
 
     private List<String> addressesToDial() {
@@ -501,23 +437,9 @@ public final class SyncControl implements SyncState {
         }
     }
 
-    /** Loop, while the caller holds the lock and waits. */
     private void dial() {
         List<String> addresses = addressesToDial();
-        for (String address : List.copyOf(dialled)) {
-            if (!addresses.contains(address)) {
-                dialled.remove(address);
-                database.sync().disconnect(address);
-            }
-        }
-        for (String address : addresses) {
-            if (dialled.add(address)) {
-                if (ServerAddress.isUrl(address)) {
-                    database.sync().deliveries().expectServer();
-                }
-                database.sync().connect(address);
-            }
-        }
+        onLoop(() -> dialling.dial(addresses));
     }
 
     /** Ends all sessions and closes the ports; subscriptions stay for the next start. Idempotent. */
@@ -526,7 +448,7 @@ public final class SyncControl implements SyncState {
             phase = Phase.STOPPED;
             lan.stop();
             closeListeners();
-            onLoop(() -> database.sync().stop());
+            onLoop(dialling::stop);
             radios.values().forEach(RadioTransport::stop);
             configure(List.of());
         }
@@ -579,10 +501,7 @@ public final class SyncControl implements SyncState {
     /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
     public synchronized void reconnect() {
         if (phase == Phase.ACTIVE) {
-            loop.execute(() -> {
-                database.sync().onNetworkChanged();
-                database.chooser().resetBackoff();
-            });
+            loop.execute(dialling::reconnect);
             lan.restartDiscovery();
         }
     }

@@ -37,16 +37,10 @@ public final class OpenLinks {
     private final Executor loop;
     private final Executor soon;
     private final Rejections rejections;
-    private final Runnable publishCredential;
     private final Map<WireLink, Validity> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /**
-     * @param publishCredential tells the loop of the present login. A link can read a login before the thread that made
-     *     it has done so, and the loop would then send the former user's work under it
-     */
-    public OpenLinks(Executor loop, Executor soon, Rejections rejections, Runnable publishCredential) {
-        this.publishCredential = publishCredential;
+    public OpenLinks(Executor loop, Executor soon, Rejections rejections) {
         this.loop = loop;
         this.soon = soon;
         this.rejections = rejections;
@@ -60,7 +54,7 @@ public final class OpenLinks {
         if (obsolete != null && !isDialler && rejections.isNew(wire.transport(), obsolete)) {
             log.warn("rejected a connection from {}: {}", wire.remoteAddress(), obsolete);
         }
-        boolean isStarted = afterCredential(() -> {
+        boolean isStarted = onLoop(() -> {
             if (obsolete != null) {
                 link.close(obsolete);
             }
@@ -79,7 +73,7 @@ public final class OpenLinks {
     private void renew(WireLink link, Validity validity) {
         byte[] credential = validity.renewal();
         if (credential != null) {
-            afterCredential(() -> link.renew(credential));
+            onLoop(() -> link.renew(credential));
         }
     }
 
@@ -109,17 +103,8 @@ public final class OpenLinks {
 
     /** Returns false if the loop has stopped. */
     public boolean onLoop(Runnable task) {
-        return unlessStopped(() -> loop.execute(task));
-    }
-
-    /** As {@link #onLoop}, for a task that shows a credential which has been read already. */
-    private boolean afterCredential(Runnable task) {
-        return unlessStopped(publishCredential) && onLoop(task);
-    }
-
-    private static boolean unlessStopped(Runnable submission) {
         try {
-            submission.run();
+            loop.execute(task);
             return true;
         } catch (RejectedExecutionException loopHasStopped) {
             log.debug("ignored a network event after the event loop had stopped");

@@ -2,7 +2,7 @@ package io.ibid.peer.transport.link;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerAuthenticator {
     private final Tls tls;
-    private final Logins logins;
+    private final BlockingLogins logins;
 
     /** Null on a device, whose identity comes from its logins. */
     private volatile @Nullable Identity serverIdentity;
 
-    public PeerAuthenticator(Tls tls, Logins logins) {
+    public PeerAuthenticator(Tls tls, BlockingLogins logins) {
         this.tls = tls;
         this.logins = logins;
     }
@@ -66,7 +66,7 @@ public final class PeerAuthenticator {
 
     /** Whether this peer has something to authenticate with that does not come from a login at this URL. */
     public boolean hasCredentialBesides(ServerAddress url) {
-        return tls.hasSharedKey() || logins.hasServerBesides(url);
+        return tls.hasSharedKey() || logins.view().hasServerBesides(url);
     }
 
     /**

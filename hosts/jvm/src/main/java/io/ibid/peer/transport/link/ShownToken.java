@@ -1,18 +1,18 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.runtime.link.ServerAddress;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** The token that a link to a server has shown last. The server ends the link when that token expires. Thread-safe. */
 public final class ShownToken implements OpenLinks.Validity {
-    private final Logins logins;
+    private final BlockingLogins logins;
     private final ServerAddress server;
     private volatile String token;
 
-    public ShownToken(Logins logins, ServerAddress server, String token) {
+    public ShownToken(BlockingLogins logins, ServerAddress server, String token) {
         this.logins = logins;
         this.server = server;
         this.token = token;
@@ -23,7 +23,8 @@ public final class ShownToken implements OpenLinks.Validity {
     }
 
     public void refused() {
-        logins.refused(server, token);
+        String rejected = token;
+        logins.post(on -> on.onRejected(server, rejected));
     }
 
     @Override
@@ -33,7 +34,7 @@ public final class ShownToken implements OpenLinks.Validity {
 
     @Override
     public synchronized byte @Nullable [] renewal() {
-        Login login = logins.current(server);
+        ServerLogin login = logins.current(server);
         if (login == null || login.credential().equals(token)) {
             return null;
         }

@@ -1,144 +1,118 @@
 package io.ibid.peer.transport.login;
 
-import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
-
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.http.HttpConnection;
 import io.ibid.peer.transport.http.Response;
 import io.ibid.peer.transport.http.WebClient;
-import io.ibid.peer.transport.stream.InflowMeter;
-import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.tls.P256Signatures;
-import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.runtime.link.ServerAddress;
-import java.io.ByteArrayOutputStream;
+import io.ibid.runtime.login.LoginHttp;
+import io.ibid.runtime.login.LoginProtocol;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the two HTTP requests of the {@link LoginProtocol}. Any thread; blocks. */
-public final class LoginClient {
+/** Sends the HTTP requests of logins, each on an I/O thread. Thread-safe. */
+public final class LoginClient implements LoginHttp {
     private final WebClient client;
-    private final LoginProtocol protocol;
-    private volatile @Nullable RevocationStore revocations;
 
-    public LoginClient(WebClient client, String databaseId, KeyPair device, String peerKey) {
+    public LoginClient(WebClient client) {
         this.client = client;
-        this.protocol =
-                new LoginProtocol(databaseId, peerKey, challenge -> sign(device, challenge), PeerCredential::read);
     }
 
-    void keepRevocationsIn(RevocationStore store) {
-        revocations = store;
+    @Override
+    public Connection open(ServerAddress server) {
+        return new ReusedConnection(server);
     }
 
-    /**
-     * See {@link Logins#login}. Returns once the revocations in the response are stored.
-     *
-     * @param isObeyed whether the revocations of an authority apply to this device
-     */
-    Login login(ServerAddress server, String provider, String token, Predicate<PeerKey> isObeyed) throws IOException {
-        Loopback.requireUnlessSecure(server);
-        RevocationStore store = revocations;
-        Value.Struct response;
-        try (HttpConnection connection = client.newConnection()) {
-            Value.Struct first = send(connection, server.http(LoginProtocol.CHALLENGE_PATH), null);
-            String request = protocol.request(first, provider, token, store == null ? null : store.digest());
-            response = sendNext(connection, server.http(LoginProtocol.LOGIN_PATH), request);
+    @Override
+    public void setRoutingHint(long hint) {
+        client.setRoutingHint(hint);
+    }
+
+    /** Uses one socket for both requests of a login, which saves a TLS handshake. */
+    private final class ReusedConnection implements Connection {
+        private final ServerAddress server;
+        private volatile @Nullable HttpConnection connection;
+        private volatile boolean isClosed;
+
+        ReusedConnection(ServerAddress server) {
+            this.server = server;
         }
-        Login login = protocol.read(response, provider, token);
-        PeerCredential credential = login.peerCredential();
-        if (store != null && credential != null && isObeyed.test(credential.authorityKey())) {
-            storeRevocations(LoginProtocol.revocations(response), credential.authorityKey(), store);
-        }
-        return login;
-    }
 
-    private static void storeRevocations(List<byte[]> encodings, PeerKey authority, RevocationStore store)
-            throws IOException {
-        if (encodings.isEmpty()) {
-            return;
+        @Override
+        public void send(URI uri, @Nullable String json, Listener listener) {
+            Platform.current().startIo("ibid-login-" + server, () -> {
+                try {
+                    Loopback.requireUnlessSecure(server);
+                    Response response = exchange(uri, json, new Body(listener));
+                    String obstacle = response.obstacle();
+                    if (obstacle != null) {
+                        throw new IOException(LoginProtocol.describeStatus(uri, response.status()) + obstacle);
+                    }
+                    listener.onComplete(response.status());
+                } catch (IbidException forbidden) {
+                    listener.onForbidden(forbidden);
+                } catch (IOException | RuntimeException failed) {
+                    listener.onFailure(NetworkErrors.classify(failed));
+                }
+            });
         }
-        try {
-            store.add(encodings, authority).get(LOGIN_RESPONSE_MS.value(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            throw LoginProtocol.revocationsNotStored(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while logging in", e);
-        }
-    }
 
-    String hash(String provider, String token) {
-        return protocol.hash(provider, token);
-    }
-
-    /** Reuses the connection, which saves a TLS handshake, unless the server or a proxy has closed it. */
-    private Value.Struct sendNext(HttpConnection used, URI uri, String json) throws IOException {
-        if (!used.isClosed()) {
-            try {
-                return send(used, uri, json);
-            } catch (IOException failed) {
-                if (NetworkErrors.classify(failed).kind() != Kind.CLOSED) {
-                    throw failed;
+        /** Connects again if the server or a proxy has closed the socket since the first request. */
+        private Response exchange(URI uri, @Nullable String json, Body body) throws IOException {
+            HttpConnection used = connection;
+            if (used != null && !used.isClosed()) {
+                try {
+                    return used.exchange(uri, json, body);
+                } catch (IOException failed) {
+                    used.close();
+                    if (body.hasBegun || NetworkErrors.classify(failed).kind() != Kind.CLOSED) {
+                        throw failed;
+                    }
                 }
             }
-        }
-        try (HttpConnection fresh = client.newConnection()) {
-            return send(fresh, uri, json);
-        }
-    }
-
-    private Value.Struct send(HttpConnection connection, URI uri, @Nullable String json) throws IOException {
-        ResponseBody received = new ResponseBody();
-        Response response =
-                connection.within(LOGIN_RESPONSE_MS, received.meter, () -> connection.exchange(uri, json, received));
-        if (response == null) {
-            throw protocol.onTimeout();
-        }
-        String obstacle = response.obstacle();
-        if (obstacle != null) {
-            throw new IOException(LoginProtocol.describeStatus(uri, response.status()) + obstacle);
-        }
-        return LoginProtocol.parse(uri, response.status(), received.bytes.toByteArray());
-    }
-
-    private static final class ResponseBody extends OutputStream {
-        final InflowMeter meter = new InflowMeter();
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value});
+            HttpConnection fresh = client.newConnection();
+            connection = fresh;
+            if (isClosed) {
+                fresh.close();
+            }
+            return fresh.exchange(uri, json, body);
         }
 
         @Override
-        public void write(byte[] piece, int offset, int length) throws IOException {
-            meter.count(length);
-            LoginProtocol.checkLength((long) bytes.size() + length);
-            bytes.write(piece, offset, length);
+        public void close() {
+            isClosed = true;
+            HttpConnection open = connection;
+            if (open != null) {
+                open.close();
+            }
         }
     }
 
-    private static byte[] sign(KeyPair device, byte[] challenge) {
-        try {
-            return P256Signatures.signInDer(device.getPrivate(), challenge);
-        } catch (GeneralSecurityException e) {
-            throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED, "the device key cannot sign: " + e.getMessage(), e);
+    /** Passes a response's body to the listener. */
+    private static final class Body extends OutputStream {
+        private final Listener listener;
+        private boolean hasBegun;
+
+        Body(Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] piece, int offset, int length) {
+            hasBegun = true;
+            listener.onBytes(Arrays.copyOfRange(piece, offset, offset + length));
         }
     }
 }

@@ -1,4 +1,7 @@
-/** Logs in at a server, keeps the login on disk, and renews it before it expires. */
+/**
+ * The JVM's effects for the runtime's logins: HTTP requests and the thread of an expiration handler.
+ * {@link io.ibid.peer.transport.login.BlockingLogins} offers the logins to threads that may block.
+ */
 @NullMarked
 package io.ibid.peer.transport.login;
 

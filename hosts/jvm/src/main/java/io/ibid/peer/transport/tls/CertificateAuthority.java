@@ -220,15 +220,15 @@ public final class CertificateAuthority {
         try {
             CertificateBuilder builder = leaf(subject, key, from, until, CertificateBuilder.CLIENT_AUTH)
                     .extension(
-                            PeerCredential.GRANT_HASH_OID,
+                            EncodedCredential.GRANT_HASH_OID,
                             Der.element(Der.OCTET_STRING, Sha256.digest().digest(encoded)))
-                    .extension(PeerCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
+                    .extension(EncodedCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
             if (linkKey != null) {
-                builder.extension(PeerCredential.RETIRED_KEY_OID, Der.element(Der.OCTET_STRING, peer.bytes()));
+                builder.extension(EncodedCredential.RETIRED_KEY_OID, Der.element(Der.OCTET_STRING, peer.bytes()));
             }
             if (successor != null) {
                 builder.extension(
-                        PeerCredential.SUCCESSOR_OID, successor.certificate().getEncoded());
+                        EncodedCredential.SUCCESSOR_OID, successor.certificate().getEncoded());
             }
             return new PeerCredential(builder.sign(privateKey), grant, certificate, successor, discoverySecret());
         } catch (GeneralSecurityException e) {

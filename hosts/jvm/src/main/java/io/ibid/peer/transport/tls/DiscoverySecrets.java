@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
  * grant no access.
  */
 public final class DiscoverySecrets {
-    static final int BYTES = 32;
+    static final int BYTES = EncodedCredential.DISCOVERY_SECRET_BYTES;
 
     private static final String ALGORITHM = "HmacSHA256";
 

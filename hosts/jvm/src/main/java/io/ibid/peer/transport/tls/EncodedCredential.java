@@ -28,6 +28,27 @@ public record EncodedCredential(
         @Nullable EncodedCredential successor,
         @Nullable String discoverySecret)
         implements LoginCredential {
+    public static final int DISCOVERY_SECRET_BYTES = 32;
+
+    public static final String FOREIGN_ENCLOSURE = "the enclosed certificate belongs to another peer";
+
+    /** The certificate extension with the hash of the grant. It is in the arc of UUIDs, which needs no registration. */
+    public static final String GRANT_HASH_OID = "2.25.180946327405512398174302951162733480917";
+
+    /** The certificate extension with the signature of the grant's {@link Attestation}. */
+    public static final String ATTESTATION_OID = GRANT_HASH_OID + ".1";
+
+    /** The certificate extension with the certificate of the {@link #successor}. */
+    public static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
+
+    /**
+     * The certificate extension with a peer key that names a server but no longer authenticates it; see
+     * {@link Authorities#serverIdentity}.
+     */
+    public static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
+
+    /** These extensions are octet strings, whose content follows a tag and a length. */
+    public static final int CONTENT_OFFSET = 2;
 
     /** See {@link LoginCredential.Reader}. */
     public static @Nullable EncodedCredential read(Value.Struct fields) {
@@ -41,7 +62,7 @@ public record EncodedCredential(
         }
         CertificateFields own = new CertificateFields(certificate);
         Grant grant = readGrant(base64);
-        if (!isHashOf(own.extension(PeerCredential.GRANT_HASH_OID), grant.encode())) {
+        if (!isHashOf(own.extension(GRANT_HASH_OID), grant.encode())) {
             throw new MalformedException("the certificate was issued for another grant");
         }
         // Release 0.2.0 has saved the login of an overlap without the new CA.
@@ -63,13 +84,13 @@ public record EncodedCredential(
     }
 
     private static @Nullable String enclosedIn(CertificateFields outer) {
-        byte[] extension = outer.extension(PeerCredential.SUCCESSOR_OID);
+        byte[] extension = outer.extension(SUCCESSOR_OID);
         if (extension == null) {
             return null;
         }
         String enclosed = PemBlocks.write(PemBlocks.CERTIFICATE, extension);
         if (!new CertificateFields(enclosed).publicKey().equals(outer.publicKey())) {
-            throw new MalformedException(PeerCredential.FOREIGN_ENCLOSURE);
+            throw new MalformedException(FOREIGN_ENCLOSURE);
         }
         return enclosed;
     }
@@ -87,12 +108,12 @@ public record EncodedCredential(
         if (secrets.equals(Value.MISSING)) {
             return null;
         }
-        String invalid = "discoverySecrets must hold " + DiscoverySecrets.BYTES + " bytes in base64 for each CA";
+        String invalid = "discoverySecrets must hold " + DISCOVERY_SECRET_BYTES + " bytes in base64 for each CA";
         try {
             if (secrets instanceof Value.Array(List<Value> all)
                     && index < all.size()
                     && all.get(index) instanceof Value.Text(String base64)
-                    && Base64.getDecoder().decode(base64).length == DiscoverySecrets.BYTES) {
+                    && Base64.getDecoder().decode(base64).length == DISCOVERY_SECRET_BYTES) {
                 return base64;
             }
         } catch (IllegalArgumentException e) {
@@ -109,15 +130,15 @@ public record EncodedCredential(
 
     /** Returns the extension's content, or null unless it is an octet string of this length. */
     private static byte @Nullable [] contentOf(byte @Nullable [] extension, int length) {
-        return extension == null || extension.length != PeerCredential.CONTENT_OFFSET + length
+        return extension == null || extension.length != CONTENT_OFFSET + length
                 ? null
-                : Arrays.copyOfRange(extension, PeerCredential.CONTENT_OFFSET, extension.length);
+                : Arrays.copyOfRange(extension, CONTENT_OFFSET, extension.length);
     }
 
     @Override
     public @Nullable Attestation attestation() {
         byte[] signature = contentOf(
-                new CertificateFields(certificate).extension(PeerCredential.ATTESTATION_OID), Signatures.BYTES);
+                new CertificateFields(certificate).extension(ATTESTATION_OID), Signatures.BYTES);
         return signature == null ? null : Attestation.of(grant, signature);
     }
 

@@ -34,27 +34,9 @@ public record PeerCredential(
         @Nullable PeerCredential successor,
         @Nullable SecretKey discoverySecret)
         implements LoginCredential {
-    static final String FOREIGN_ENCLOSURE = "the enclosed certificate belongs to another peer";
     static final String OTHER_AUTHORITY =
             "the remote peer's certificate is from another CA; both peers must log in at the same server and database";
 
-    /** The certificate extension with the hash of the grant. It is in the arc of UUIDs, which needs no registration. */
-    static final String GRANT_HASH_OID = "2.25.180946327405512398174302951162733480917";
-
-    /** The certificate extension with the signature of the grant's {@link Attestation}. */
-    static final String ATTESTATION_OID = GRANT_HASH_OID + ".1";
-
-    /** The certificate extension with the certificate of the {@link #successor}. */
-    static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
-
-    /**
-     * The certificate extension with a peer key that names a server but no longer authenticates it; see
-     * {@link Authorities#serverIdentity}.
-     */
-    static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
-
-    /** These extensions are octet strings, whose content follows a tag and a length. */
-    static final int CONTENT_OFFSET = 2;
 
     public PeerCredential(X509Certificate certificate, Grant grant, X509Certificate authority) {
         this(certificate, grant, authority, null, null);
@@ -68,7 +50,7 @@ public record PeerCredential(
      */
     X509Certificate verify(X509Certificate remote) throws CertificateException {
         X509Certificate trusted = trustedIn(remote);
-        if (CertificateExtensions.find(trusted, RETIRED_KEY_OID) != null
+        if (CertificateExtensions.find(trusted, EncodedCredential.RETIRED_KEY_OID) != null
                 && Arrays.equals(peerKeyOf(trusted), PublicPoint.of((ECPublicKey) trusted.getPublicKey()))) {
             throw new CertificateException(
                     "the remote peer poses as the server, with a key from before the server's key rotation");
@@ -78,10 +60,10 @@ public record PeerCredential(
 
     /** The name of the holder of a certificate that {@link #verify} has returned. */
     static byte[] peerKeyOf(X509Certificate verified) {
-        byte[] retired = CertificateExtensions.find(verified, RETIRED_KEY_OID);
-        return retired == null || retired.length < CONTENT_OFFSET
+        byte[] retired = CertificateExtensions.find(verified, EncodedCredential.RETIRED_KEY_OID);
+        return retired == null || retired.length < EncodedCredential.CONTENT_OFFSET
                 ? PublicPoint.of((ECPublicKey) verified.getPublicKey())
-                : Arrays.copyOfRange(retired, CONTENT_OFFSET, retired.length);
+                : Arrays.copyOfRange(retired, EncodedCredential.CONTENT_OFFSET, retired.length);
     }
 
     private X509Certificate trustedIn(X509Certificate remote) throws CertificateException {
@@ -109,25 +91,25 @@ public record PeerCredential(
      * same.
      */
     private static @Nullable X509Certificate enclosedIn(X509Certificate outer) throws CertificateException {
-        byte[] extension = CertificateExtensions.find(outer, SUCCESSOR_OID);
+        byte[] extension = CertificateExtensions.find(outer, EncodedCredential.SUCCESSOR_OID);
         if (extension == null) {
             return null;
         }
         X509Certificate enclosed = Pem.certificate(extension);
         if (!enclosed.getPublicKey().equals(outer.getPublicKey())) {
-            throw new CertificateException(FOREIGN_ENCLOSURE);
+            throw new CertificateException(EncodedCredential.FOREIGN_ENCLOSURE);
         }
         return enclosed;
     }
 
     /** Whether a certificate has the form of a login's. This verifies nothing. */
     static boolean isOfLogin(X509Certificate certificate) {
-        return CertificateExtensions.find(certificate, GRANT_HASH_OID) != null;
+        return CertificateExtensions.find(certificate, EncodedCredential.GRANT_HASH_OID) != null;
     }
 
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
-        return EncodedCredential.isHashOf(CertificateExtensions.find(certificate, GRANT_HASH_OID), encodedGrant);
+        return EncodedCredential.isHashOf(CertificateExtensions.find(certificate, EncodedCredential.GRANT_HASH_OID), encodedGrant);
     }
 
     @Override

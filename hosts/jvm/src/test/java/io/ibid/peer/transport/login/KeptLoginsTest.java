@@ -1,5 +1,12 @@
 package io.ibid.peer.transport.login;
 
+import io.ibid.runtime.login.ServerLogin;
+import io.ibid.runtime.login.KeptLogins;
+import java.util.ArrayList;
+import java.util.List;
+import io.ibid.core.env.Timers;
+import io.ibid.core.env.Offload;
+import io.ibid.peer.runtime.thread.SystemClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
@@ -30,6 +37,10 @@ class KeptLoginsTest {
     private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
     private static final String SERVER = "http://server";
 
+    private static final SystemClock CLOCK = new SystemClock();
+
+    private final List<Runnable> retries = new ArrayList<>();
+
     @TempDir
     Path directory;
 
@@ -38,25 +49,37 @@ class KeptLoginsTest {
         Files.createDirectory(directory.resolve("ditto_auth"));
     }
 
-    private Login login(long issuedAtMs, Login.Lifetime lifetime) {
+    private ServerLogin login(long issuedAtMs, ServerLogin.Lifetime lifetime) {
         PeerCredential credential = CertificateAuthority.open(directory, "shop", DataCipher.NONE)
                 .issue(
                         PeerKey.of(TestKeys.point(TestKeys.device())),
                         MockIdentityService.grant(Permissions.ALL, issuedAtMs));
-        return new Login("jwt", "anna", null, credential, true, "", lifetime, null);
+        return new ServerLogin("jwt", "anna", null, credential, true, "", lifetime, null);
     }
 
     private KeptLogins open() {
-        KeptLogins logins = new KeptLogins(PeerCredential::read);
-        logins.keepIn(new LoginFile(directory.resolve("logins"), DataCipher.NONE));
-        return logins;
+        Offload inline = (work, done) -> {
+            try {
+                work.run();
+            } catch (RuntimeException failure) {
+                done.accept(failure);
+                return;
+            }
+            done.accept(null);
+        };
+        Timers timers = (delayMs, task) -> {
+            retries.add(task);
+            return () -> retries.remove(task);
+        };
+        LoginFile file = new LoginFile(directory.resolve("logins"), DataCipher.NONE);
+        return new KeptLogins(file, PeerCredential::read, inline, CLOCK, timers);
     }
 
     /** The second process also rewrites the file, as a login at another server does. */
-    private Login afterRestarts(Login login) {
+    private ServerLogin afterRestarts(ServerLogin login) {
         open().put(SERVER, login);
         open().put("http://other", login);
-        return Objects.requireNonNull(open().get(SERVER));
+        return Objects.requireNonNull(open().all().get(SERVER));
     }
 
     /** The test cannot set the machine's clock, so the true time is what differs from it. */
@@ -64,7 +87,7 @@ class KeptLoginsTest {
     @ValueSource(longs = {2, 20_000, -2, -20_000})
     void a_device_that_starts_with_a_wrong_date_is_logged_in_after_the_correction(long daysBehind) {
         long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
-        Login kept = afterRestarts(login(trueMs, Login.Lifetime.restored(HOUR_MS, trueMs + HOUR_MS)));
+        ServerLogin kept = afterRestarts(login(trueMs, ServerLogin.Lifetime.restored(CLOCK, HOUR_MS, trueMs + HOUR_MS)));
 
         assertThat(kept.left().toMillis()).isLessThanOrEqualTo(HOUR_MS);
         assertThat(kept.leftMs(trueMs + HOUR_MS / 2)).isEqualTo(HOUR_MS / 2);
@@ -75,9 +98,9 @@ class KeptLoginsTest {
     @ValueSource(longs = {2, 20_000, -2, -20_000})
     void a_login_that_was_made_under_a_wrong_date_is_valid_before_and_after_the_correction(long daysBehind) {
         long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
-        Login login = login(trueMs, Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        ServerLogin login = login(trueMs, ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS));
 
-        for (Login same : new Login[] {login, afterRestarts(login)}) {
+        for (ServerLogin same : new ServerLogin[] {login, afterRestarts(login)}) {
             assertThat(same.isHalfOver()).isFalse();
             assertThat(same.leftMs(trueMs + HOUR_MS / 2)).isBetween(HOUR_MS / 2, HOUR_MS);
         }
@@ -87,42 +110,42 @@ class KeptLoginsTest {
     @Test
     @Tag("slow")
     void a_logout_lasts_and_a_login_is_saved_later_when_the_file_cannot_be_written() throws Exception {
-        Login login = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        ServerLogin login = login(System.currentTimeMillis(), ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS));
         KeptLogins logins = open();
         logins.put(SERVER, login);
         Path obstacle = Files.createDirectories(directory.resolve("logins.new/obstacle"));
         logins.remove(SERVER);
-        assertThat(open().get(SERVER)).isNull();
+        assertThat(open().all().get(SERVER)).isNull();
 
         logins.put(SERVER, login);
         Files.delete(obstacle);
-        Wait.until(() -> {
-            assertThat(logins.get(SERVER)).isNotNull();
-            return open().get(SERVER) != null;
-        });
+        assertThat(open().all()).isEmpty();
+        retries.removeFirst().run();
+        assertThat(open().all()).containsKey(SERVER);
+        assertThat(retries).isEmpty();
     }
 
     @Test
     void a_restart_does_not_bring_back_the_former_user_when_the_next_login_cannot_be_saved() throws IOException {
-        Login ofAnna = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        ServerLogin ofAnna = login(System.currentTimeMillis(), ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS));
         KeptLogins logins = open();
         logins.put(SERVER, ofAnna);
         Files.createDirectories(directory.resolve("logins.new/obstacle"));
 
         logins.put(SERVER, ofAnna);
-        assertThat(open().get(SERVER)).isNotNull();
+        assertThat(open().all().get(SERVER)).isNotNull();
 
-        logins.put(SERVER, new Login("jwt", "ben", null, null, true, "", ofAnna.lifetime(), null));
-        assertThat(open().get(SERVER)).isNull();
+        logins.put(SERVER, new ServerLogin("jwt", "ben", null, null, true, "", ofAnna.lifetime(), null));
+        assertThat(open().all().get(SERVER)).isNull();
     }
 
     @Test
     @Tag("slow")
     void no_clock_brings_back_a_login_that_the_server_has_rejected() {
         long nowMs = System.currentTimeMillis();
-        Login ended = login(nowMs, Login.Lifetime.of(HOUR_MS, HOUR_MS)).refused();
+        ServerLogin ended = login(nowMs, ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS)).rejected();
 
-        for (Login same : new Login[] {ended, afterRestarts(ended)}) {
+        for (ServerLogin same : new ServerLogin[] {ended, afterRestarts(ended)}) {
             assertThat(same.leftMs(nowMs + 1)).isZero();
             assertThat(same.leftMs(-1)).isZero();
         }
@@ -137,9 +160,9 @@ class KeptLoginsTest {
         }
         Path file = Files.write(directory.resolve("logins"), stored);
 
-        Login login = Objects.requireNonNull(open().get(SERVER));
+        ServerLogin login = Objects.requireNonNull(open().all().get(SERVER));
 
-        assertThat(Objects.requireNonNull(login.peerCredential()).discoverySecrets())
+        assertThat(((PeerCredential) Objects.requireNonNull(login.certified())).discoverySecrets())
                 .map(secret -> Base64.getEncoder().encodeToString(secret.getEncoded()))
                 .containsExactly(
                         "+j3zAOUVkP+UsCF9AYo5fJ1Nw++OeO/nbfVXoMxmBUo=", "CJ5ceLloQTv2k1OlQOCyq1h1NWtY1AtSMP/72CruWSk=");

@@ -96,7 +96,7 @@ class CertificateBuilderTest {
     void an_end_entity_has_the_bytes_of_the_reference() throws Exception {
         X509Certificate ours = builder.asEndEntity(CertificateBuilder.SERVER_AUTH)
                 .hosts(List.of("*.example.com", "127.0.0.1", "::1"))
-                .extension(PeerCredential.SUCCESSOR_OID, Der.element(Der.OCTET_STRING, new byte[300]))
+                .extension(EncodedCredential.SUCCESSOR_OID, Der.element(Der.OCTET_STRING, new byte[300]))
                 .sign(pair.getPrivate());
 
         GeneralName[] hosts = {
@@ -113,7 +113,7 @@ class CertificateBuilderTest {
                                 Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
                         .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts))
                         .addExtension(
-                                new ASN1ObjectIdentifier(PeerCredential.SUCCESSOR_OID),
+                                new ASN1ObjectIdentifier(EncodedCredential.SUCCESSOR_OID),
                                 false,
                                 new DEROctetString(new byte[300])));
     }

@@ -1,6 +1,6 @@
-package io.ibid.peer.transport.login;
+package io.ibid.runtime.login;
 
-import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
+import io.ibid.core.env.Clock;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
@@ -14,8 +14,6 @@ import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ConnectionException;
 import io.ibid.runtime.link.ServerAddress;
-import io.ibid.runtime.login.LoginCredential;
-import io.ibid.runtime.login.LoginRejectedException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -41,9 +39,8 @@ public final class LoginProtocol {
     private static final String CHECK_URL = "; check the port and path of the URL";
 
     private final String databaseId;
-    private final String peerKey;
-    private final UnaryOperator<byte[]> signer;
-    private final LoginCredential.Reader reader;
+    private final LoginHost host;
+    private final Clock clock;
 
     /**
      * After a response has timed out, the next login asks for few revocations, so that their size cannot keep a slow
@@ -51,34 +48,31 @@ public final class LoginProtocol {
      */
     private volatile boolean hasTimedOut;
 
-    /** @param signer returns the device's signature in DER */
-    public LoginProtocol(
-            String databaseId, String peerKey, UnaryOperator<byte[]> signer, LoginCredential.Reader reader) {
+    LoginProtocol(String databaseId, LoginHost host, Clock clock) {
         this.databaseId = databaseId;
-        this.peerKey = peerKey;
-        this.signer = signer;
-        this.reader = reader;
+        this.host = host;
+        this.clock = clock;
     }
 
     /**
      * Returns the JSON of the second request.
      *
      * @param first the first response
-     * @param revocationsDigest null if the device stores no revocations
+     * @param revocationsDigest null if the revocations of this server do not bind the device
      */
-    public String request(Value.Struct first, String provider, String token, @Nullable String revocationsDigest)
+    String request(Value.Struct first, Logins.Secret secret, @Nullable String revocationsDigest)
             throws IOException {
         String challenge = text(first, "challenge");
-        byte[] signature = signer.apply(challenge.getBytes(StandardCharsets.US_ASCII));
+        byte[] signature = host.signer().apply(challenge.getBytes(StandardCharsets.US_ASCII));
         Value.Struct.Builder request = Value.Struct.builder()
                 .put("databaseID", Value.of(databaseId))
-                .put("provider", Value.of(provider))
-                .put("token", Value.of(token))
+                .put("provider", Value.of(secret.provider()))
+                .put("token", Value.of(secret.token()))
                 .put("challenge", Value.of(challenge))
                 .put(
                         "signature",
                         Value.of(Base64.getUrlEncoder().withoutPadding().encodeToString(signature)))
-                .put("peerKey", Value.of(peerKey));
+                .put("peerKey", Value.of(host.peerKey()));
         if (revocationsDigest != null) {
             request.put("revocationsDigest", Value.of(revocationsDigest));
             if (!hasTimedOut) {
@@ -93,7 +87,7 @@ public final class LoginProtocol {
      *
      * @throws LoginRejectedException if the server rejects the token
      */
-    public static Value.Struct parse(URI uri, int statusCode, byte[] json) throws IOException {
+    static Value.Struct parse(URI uri, int statusCode, byte[] json) throws IOException {
         String status = describeStatus(uri, statusCode);
         Value body;
         try {
@@ -115,20 +109,12 @@ public final class LoginProtocol {
         return struct;
     }
 
-    static String describeStatus(URI uri, int status) {
+    public static String describeStatus(URI uri, int status) {
         return uri + " responded with HTTP status " + status;
     }
 
-    /** Fails once too much of a response has arrived. */
-    public static void checkLength(long bytes) throws IOException {
-        if (LOGIN_RESPONSE_BYTES.isExceededBy(bytes)) {
-            throw new IOException(
-                    "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
-        }
-    }
-
     /** Notes that a response has not come in time, and returns the failure. */
-    public ConnectionException onTimeout() {
+    ConnectionException onTimeout() {
         hasTimedOut = true;
         return new ConnectionException(
                 Kind.NO_RESPONSE,
@@ -136,10 +122,10 @@ public final class LoginProtocol {
     }
 
     /**
-     * The encoded revocations of the second response, which must be stored before its login is used. Servers of earlier
+     * Returns the encoded revocations of the second response, which must be stored before its login is used. Servers of earlier
      * releases send none.
      */
-    public static List<byte[]> revocations(Value.Struct response) throws IOException {
+    static List<byte[]> revocations(Value.Struct response) throws IOException {
         List<byte[]> encodings = new ArrayList<>();
         if (response.get("revocations") instanceof Value.Array(List<Value> texts)) {
             for (Value text : texts) {
@@ -147,21 +133,6 @@ public final class LoginProtocol {
             }
         }
         return encodings;
-    }
-
-    public static IOException revocationsNotStored(@Nullable Exception cause) {
-        return new IOException(
-                "the revocations that the login has brought were not stored within " + LOGIN_RESPONSE_MS.value()
-                        + " ms; a transaction may be holding the write lock",
-                cause);
-    }
-
-    /** The error for the application if its login fails before the server has judged the token. */
-    public static IbidException unreachable(ServerAddress server, IOException cause) {
-        return new IbidException(
-                ErrorCode.AUTHENTICATION_FAILED,
-                "Cannot reach the server " + server + " to log in: " + cause.getMessage(),
-                cause);
     }
 
     private static byte[] base64(Value revocation) throws IOException {
@@ -176,29 +147,29 @@ public final class LoginProtocol {
     }
 
     /** Reads the second response. */
-    public Login read(Value.Struct response, String provider, String token) throws IOException {
+    ServerLogin read(Value.Struct response, Logins.Secret secret) throws IOException {
         hasTimedOut = false;
         long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
         long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
         try {
-            return new Login(
+            return new ServerLogin(
                     text(response, "jwt"),
                     text(response, "userID"),
                     clientInfo(response),
-                    reader.read(response),
-                    !provider.equals(Logins.DEVELOPMENT)
+                    host.reader().read(response),
+                    !secret.provider().equals(Logins.DEVELOPMENT)
                             || response.get("requiresCredentials").equals(Value.of(true)),
-                    hash(provider, token),
-                    Login.Lifetime.of(lifeMs, lifeMs),
+                    hash(secret),
+                    ServerLogin.Lifetime.of(clock, lifeMs, lifeMs),
                     response.get("successorJwt") instanceof Value.Text(String successor) ? successor : null);
         } catch (MalformedException e) {
             throw new IOException("the response to the login has an invalid certificate: " + e.getMessage());
         }
     }
 
-    /** Identifies a provider and a token without revealing the token. */
-    String hash(String provider, String token) {
-        byte[] salted = (peerKey + '\n' + provider + '\n' + token).getBytes(StandardCharsets.UTF_8);
+    /** Returns a hash that identifies the secret without revealing its token. */
+    String hash(Logins.Secret secret) {
+        byte[] salted = (host.peerKey() + '\n' + secret.provider() + '\n' + secret.token()).getBytes(StandardCharsets.UTF_8);
         return Hex.format(Sha256.digest().digest(salted));
     }
 

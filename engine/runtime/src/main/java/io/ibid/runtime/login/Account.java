@@ -1,0 +1,359 @@
+package io.ibid.runtime.login;
+
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginOutcome.Accepted;
+import io.ibid.runtime.login.LoginOutcome.Failed;
+import io.ibid.runtime.login.Logins.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * This device at one server: its login, the attempts to get one, its renewal, and the dials that wait for it. Either
+ * the application logs in, or the account has a secret and logs in by itself. Loop only.
+ */
+final class Account {
+    private static final Logger log = Logs.of(Account.class);
+
+    private final LoginContext context;
+    private final KeptLogins kept;
+    private final ServerAddress server;
+
+    /** Whether an authority's revocations bind the device. Null for a guest, whose login does not identify it. */
+    private final @Nullable Predicate<PeerKey> isObeyed;
+
+    private final Runnable onChanged;
+    private final Renewal renewal;
+    private final ExpirationHandlers handlers;
+    private final List<Attempt> attempts = new ArrayList<>();
+    private final List<TokenRequest> requests = new ArrayList<>();
+    private boolean isDialled;
+
+    /** Null if the application logs in itself. The supplier may block. */
+    private @Nullable Supplier<Secret> secret;
+
+    /** The provider that was named last; null until there is one. */
+    private @Nullable String provider;
+
+    /** Why the last attempt failed; null after a success. */
+    private @Nullable ConnectionFailure failure;
+
+    /** The failure that a dial has last been told of. */
+    private @Nullable ConnectionFailure reported;
+
+    /** @param onChanged must tell the database of the present login, and then call {@link #resume} */
+    Account(
+            LoginContext context,
+            KeptLogins kept,
+            ServerAddress server,
+            @Nullable Predicate<PeerKey> isObeyed,
+            Runnable onChanged) {
+        this.context = context;
+        this.kept = kept;
+        this.server = server;
+        this.isObeyed = isObeyed;
+        this.onChanged = onChanged;
+        this.renewal = new Renewal(context.timers(), this::current, this::renew);
+        this.handlers =
+                new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
+    }
+
+    Renewal renewal() {
+        return renewal;
+    }
+
+    ExpirationHandlers handlers() {
+        return handlers;
+    }
+
+    /** Returns the last login, even if it has expired; null before the first one and after a logout. */
+    private @Nullable ServerLogin last() {
+        return kept.all().get(server.toString());
+    }
+
+    private @Nullable ServerLogin current() {
+        ServerLogin login = last();
+        return login != null && login.isValid() ? login : null;
+    }
+
+    private @Nullable String user() {
+        ServerLogin login = last();
+        return login == null ? null : login.userId();
+    }
+
+    /** Returns what other threads may know of this account; null for a guest. */
+    LoginView.@Nullable OwnServer describe() {
+        return isObeyed == null
+                ? null
+                : new LoginView.OwnServer(server, last(), requiresCredentials(), secret != null, failure != null);
+    }
+
+    /** A server is assumed to have a provider, until a login or a named provider shows that it is for development. */
+    private boolean requiresCredentials() {
+        ServerLogin login = last();
+        if (login != null && login.requiresCredentials()) {
+            return true;
+        }
+        return provider == null ? login == null : !provider.equals(Logins.DEVELOPMENT);
+    }
+
+    void use(String provider, Supplier<Secret> secret) {
+        this.provider = provider;
+        this.secret = secret;
+        onChanged.run();
+    }
+
+    /** Logins are renewed only while the server is dialled. */
+    void setDialled(boolean isDialledNow) {
+        if (isDialled == isDialledNow) {
+            return;
+        }
+        isDialled = isDialledNow;
+        if (isDialled) {
+            renewal.start();
+        } else {
+            renewal.stop();
+            handlers.abandon();
+            failRequests("the server is no longer dialled");
+        }
+    }
+
+    /** Lets the waiting dials and the renewal react to a change, of which the database has been told. */
+    void resume() {
+        List.copyOf(requests).forEach(TokenRequest::resume);
+        renewal.onLoginChanged();
+    }
+
+    // ---- logging in and out
+
+    /** See {@link Logins#logIn}. */
+    Runnable logIn(Secret with, @Nullable String renewedUser, Consumer<LoginOutcome> done) {
+        Attempt attempt = new Attempt(with, renewedUser == null ? user() : renewedUser, done);
+        provider = with.provider();
+        attempts.add(attempt);
+        attempt.run.start();
+        onChanged.run();
+        return attempt::discard;
+    }
+
+    /** An attempt in flight. */
+    private final class Attempt {
+        private final LoginAttempt run;
+        private final @Nullable String userAtStart;
+        private final Consumer<LoginOutcome> done;
+
+        Attempt(Secret with, @Nullable String userAtStart, Consumer<LoginOutcome> done) {
+            this.run = new LoginAttempt(context, server, with, isObeyed, this::onEnded);
+            this.userAtStart = userAtStart;
+            this.done = done;
+        }
+
+        void discard() {
+            attempts.remove(this);
+            run.end(Failed.discarded());
+        }
+
+        private void onEnded(LoginOutcome outcome) {
+            if (!attempts.remove(this)) {
+                done.accept(outcome); // a discarded attempt changes nothing
+                return;
+            }
+            LoginOutcome result = outcome instanceof Accepted(ServerLogin login) && renewsFormerUser(login)
+                    ? Failed.of(new IbidException(
+                            ErrorCode.AUTHENTICATION_FAILED,
+                            "the login was discarded, because the user has changed meanwhile"))
+                    : outcome;
+            switch (result) {
+                case Accepted accepted -> recordSuccess(accepted.login());
+                case Failed failed -> recordFailure(failed.cause());
+            }
+            onChanged.run();
+            kept.whenSaved(() -> done.accept(result));
+        }
+
+        private boolean renewsFormerUser(ServerLogin login) {
+            return login.userId().equals(userAtStart) && !login.userId().equals(user());
+        }
+    }
+
+    private void recordSuccess(ServerLogin login) {
+        kept.put(server.toString(), login);
+        failure = null;
+        reported = null;
+    }
+
+    /** No dial fails while an earlier login is valid, so no dialer would log a failed renewal. */
+    private void recordFailure(ConnectionFailure cause) {
+        log.debug("Logging in at {} failed: {}", server, cause.text());
+        if (current() != null && !cause.equals(failure) && (secret == null || isDialled)) {
+            log.warn(
+                    "cannot renew the login at {}: {}; sync ends when the current login expires", server, cause.text());
+        }
+        failure = cause;
+    }
+
+    private void renew(Duration left, Runnable done) {
+        if (secret == null) {
+            handlers.call(left, done);
+        } else if (left.isZero()) {
+            done.run(); // the dialer logs in, with its own backoff
+        } else {
+            withSecret(with -> logIn(with, null, outcome -> done.run()), failed -> done.run());
+        }
+    }
+
+    /** Reads the secret off the loop. That fails if the supplier throws, or if a logout overtakes it. */
+    private void withSecret(Consumer<Secret> next, Consumer<ConnectionFailure> failed) {
+        Supplier<Secret> source = Objects.requireNonNull(secret);
+        List<Secret> read = new ArrayList<>(1);
+        context.host().offload().run(() -> read.add(source.get()), thrown -> {
+            if (thrown != null) {
+                ConnectionFailure cause =
+                        Failed.of(LoginAttempt.asError(thrown)).cause();
+                recordFailure(cause);
+                failed.accept(cause);
+            } else if (secret == null) {
+                failed.accept(Failed.discarded().cause());
+            } else {
+                next.accept(read.getFirst());
+            }
+        });
+    }
+
+    /** See {@link Logins#onRejected}. */
+    void onRejected(String token) {
+        ServerLogin login = current();
+        if (login != null && login.credential().equals(token)) {
+            kept.put(server.toString(), login.rejected());
+            onChanged.run();
+        }
+    }
+
+    void logOut() {
+        kept.remove(server.toString());
+        secret = null;
+        provider = null;
+        failure = null;
+        reported = null;
+        List.copyOf(attempts).forEach(Attempt::discard);
+        onChanged.run();
+    }
+
+    void close() {
+        secret = null;
+        setDialled(false);
+        failRequests("the database is closed");
+        List.copyOf(attempts).forEach(Attempt::discard);
+    }
+
+    // ---- dials
+
+    /** See {@link Logins#awaitToken}. */
+    void awaitToken(Consumer<String> done, Consumer<ConnectionFailure> failed) {
+        TokenRequest request = new TokenRequest(done, failed);
+        requests.add(request);
+        context.loop().execute(request::resume);
+    }
+
+    private void failRequests(String reason) {
+        ConnectionFailure cause = new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, reason);
+        List.copyOf(requests).forEach(request -> request.fail(cause));
+    }
+
+    /** A dial that waits for a token. It has ended once it has left {@link #requests}. */
+    private final class TokenRequest {
+        private enum Phase {
+            /** The application has time to begin a login. */
+            WAITING,
+            /** That time is over, and only a first attempt in flight is still awaited. */
+            LATE,
+            /** The account's secret is being read or used. */
+            LOGGING_IN
+        }
+
+        private final Consumer<String> done;
+        private final Consumer<ConnectionFailure> failed;
+        private final Timers.Timer timer = context.timers().after(LOGIN_WAIT_MS.startTimer(), this::onLate);
+        private Phase phase = Phase.WAITING;
+
+        TokenRequest(Consumer<String> done, Consumer<ConnectionFailure> failed) {
+            this.done = done;
+            this.failed = failed;
+        }
+
+        private void onLate() {
+            if (phase == Phase.WAITING) {
+                LOGIN_WAIT_MS.expired();
+                phase = Phase.LATE;
+                resume();
+            }
+        }
+
+        void resume() {
+            if (phase == Phase.LOGGING_IN || !requests.contains(this)) {
+                return;
+            }
+            if (secret != null) {
+                phase = Phase.LOGGING_IN;
+                withSecret(this::logInIfNeeded, this::fail);
+            } else if (!keepsWaiting()) {
+                finish();
+            }
+        }
+
+        /** A dial ends early if an attempt has failed for a cause that no dial has reported yet. */
+        private boolean keepsWaiting() {
+            if (current() != null || (failure != null && !failure.equals(reported))) {
+                return false;
+            }
+            return phase == Phase.WAITING || (!attempts.isEmpty() && failure == null);
+        }
+
+        /** A saved login that was made with another secret serves only as long as the present secret gets none. */
+        private void logInIfNeeded(Secret with) {
+            ServerLogin login = current();
+            if (login != null && login.secretHash().equals(context.protocol().hash(with))) {
+                finish();
+            } else if (requests.contains(this)) {
+                logIn(with, null, outcome -> finish());
+            }
+        }
+
+        private void finish() {
+            ServerLogin login = current();
+            if (login == null) {
+                reported = failure;
+                fail(Objects.requireNonNullElse(
+                        failure,
+                        new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server")));
+            } else if (tryEnd()) {
+                done.accept(login.credential());
+            }
+        }
+
+        void fail(ConnectionFailure cause) {
+            if (tryEnd()) {
+                failed.accept(cause);
+            }
+        }
+
+        private boolean tryEnd() {
+            timer.cancel();
+            return requests.remove(this);
+        }
+    }
+}

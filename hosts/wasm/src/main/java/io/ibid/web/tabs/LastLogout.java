@@ -1,0 +1,70 @@
+package io.ibid.web.tabs;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.login.LoginStore;
+import io.ibid.runtime.calls.Call;
+import java.io.IOException;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the durable time of the last logout, which voids the logins, logouts and starts of sync from before it. A page
+ * that was frozen sends those again.
+ *
+ * <p>Each such call carries its own time, and the time of the last logout that its page has seen. The second keeps a
+ * clock that was set back from voiding new calls.
+ */
+public final class LastLogout {
+    /**
+     * A new leader waits this long for the subscriptions of all pages. A subscription that its first session lacks
+     * would need a new backfill.
+     */
+    public static final long TAKEOVER_MS = 500;
+
+    private static final Logger LOG = Logs.of(LastLogout.class);
+
+    private final LoginStore store;
+    private final long openedAtMs;
+    private long logoutMs;
+
+    public LastLogout(LoginStore store, long openedAtMs) {
+        this.store = store;
+        this.openedAtMs = openedAtMs;
+        byte[] stored = store.read();
+        logoutMs = stored == null ? 0 : new ByteReader(stored).fixed64();
+    }
+
+    long startDelayMs(Call start) {
+        return start.integer("sinceMs") < openedAtMs ? TAKEOVER_MS : 0;
+    }
+
+    long logoutMs() {
+        return logoutMs;
+    }
+
+    boolean isVoided(Call call) {
+        return isUnseenBy(call) && call.integer("sinceMs") < logoutMs;
+    }
+
+    boolean hasRun(Call logout) {
+        return isUnseenBy(logout) && logout.integer("sinceMs") <= logoutMs;
+    }
+
+    private boolean isUnseenBy(Call call) {
+        return call.arguments().get("seenLogoutMs") instanceof Value.Int(long seenMs) && seenMs != logoutMs;
+    }
+
+    void onLogout(Call logout) {
+        logoutMs = logout.integer("sinceMs");
+    }
+
+    void saveLogout() {
+        try {
+            store.write(new ByteWriter().fixed64(logoutMs).toByteArray());
+        } catch (IOException e) {
+            LOG.warn("Saving the logout in {} failed, so a frozen tab may miss it: {}", store, e.getMessage());
+        }
+    }
+}
