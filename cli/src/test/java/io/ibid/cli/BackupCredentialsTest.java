@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import io.ibid.peer.transport.tls.PeerCredential;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,9 +7,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.runtime.login.ServerLogin;
-import io.ibid.runtime.login.Logins;
+import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.testkit.Wait;

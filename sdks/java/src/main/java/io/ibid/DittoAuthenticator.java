@@ -1,20 +1,17 @@
 package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.runtime.login.LoginOutcome;
-import io.ibid.runtime.login.Logins;
-import io.ibid.peer.transport.login.ExpirationThread;
-import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
-import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.peer.transport.login.BlockingLogins;
+import io.ibid.peer.transport.login.ExpirationThread;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.runtime.link.ServerAddress;
-import io.ibid.runtime.login.LoginRejectedException;
-import java.io.IOException;
+import io.ibid.runtime.login.LoginOutcome;
+import io.ibid.runtime.login.Logins;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
@@ -218,7 +215,8 @@ public final class DittoAuthenticator {
                 callback.accept(new LoginResult(null, known));
             } else {
                 String code = ErrorCode.AUTHENTICATION_FAILED.text();
-                callback.accept(new LoginResult(null, DittoException.of(code, "The login failed: " + failure, failure)));
+                callback.accept(
+                        new LoginResult(null, DittoException.of(code, "The login failed: " + failure, failure)));
             }
         });
     }
@@ -227,7 +225,8 @@ public final class DittoAuthenticator {
         return switch (logins.attempt(server, new Logins.Secret(provider.rawValue(), token))) {
             case LoginOutcome.Accepted accepted -> {
                 IbidException failure = logins.awaitApplied();
-                yield new LoginResult(accepted.login().clientInfo(), failure == null ? null : DittoException.of(failure));
+                yield new LoginResult(
+                        accepted.login().clientInfo(), failure == null ? null : DittoException.of(failure));
             }
             case LoginOutcome.Failed failed -> new LoginResult(failed.clientInfo(), DittoException.of(failed.error()));
         };
@@ -245,7 +244,8 @@ public final class DittoAuthenticator {
                 return () -> {};
             }
             name = called.getClass().getName();
-            return new ExpirationThread(() -> called.onExpiration(ditto.get(), left), () -> logins.post(on -> done.run()))
+            return new ExpirationThread(
+                            () -> called.onExpiration(ditto.get(), left), () -> logins.post(on -> done.run()))
                     .start();
         }
 

@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -9,11 +8,12 @@ import io.ibid.cli.options.Address;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.runtime.login.Logins;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;

@@ -1,8 +1,5 @@
 package io.ibid.runtime;
 
-import io.ibid.runtime.sync.Dialling;
-import io.ibid.runtime.login.LoginTarget;
-import io.ibid.runtime.login.Logins;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
@@ -17,6 +14,8 @@ import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.device.ProcessInfo;
 import io.ibid.runtime.device.SystemInfo;
 import io.ibid.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.runtime.login.LoginTarget;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.observer.Observers;
 import io.ibid.runtime.remote.ReachablePeers;
 import io.ibid.runtime.remote.RemoteQueryRunner;
@@ -24,6 +23,7 @@ import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementRunner;
 import io.ibid.runtime.sync.ConnectionGate;
+import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.Subscription;
 import java.util.List;
@@ -69,8 +69,8 @@ public final class Engine {
         this.runner = new StatementRunner(database, new Rights(isServer, host.isInMemory()), host);
         this.salvageRetry = new SalvageRetry(database.damageWatch(), env.timers());
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
-        this.logins =
-                new Logins(database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
+        this.logins = new Logins(
+                database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
         this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
         this.attachments = new AttachmentDriver(database, loop, env.timers());

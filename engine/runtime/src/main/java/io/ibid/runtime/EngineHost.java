@@ -1,6 +1,5 @@
 package io.ibid.runtime;
 
-import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.execution.Procedures;
@@ -8,6 +7,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.diagnosis.Cause;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.StatementHost;
 import io.ibid.runtime.sync.SyncState;

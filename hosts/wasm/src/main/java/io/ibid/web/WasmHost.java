@@ -1,8 +1,5 @@
 package io.ibid.web;
 
-import io.ibid.runtime.login.EncodedCredential;
-import io.ibid.web.sync.ServerClient;
-import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
@@ -25,6 +22,8 @@ import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.EncodedCredential;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
 import io.ibid.web.device.EngineLog;
@@ -36,6 +35,7 @@ import io.ibid.web.disk.HostFiles;
 import io.ibid.web.engine.Loop;
 import io.ibid.web.engine.RestingExecutor;
 import io.ibid.web.sync.Network;
+import io.ibid.web.sync.ServerClient;
 import io.ibid.web.sync.ServerLinks;
 import io.ibid.web.tabs.TabFailover;
 import java.util.Map;

@@ -129,9 +129,8 @@ final class AuthCalls {
         public Runnable call(Duration left, Runnable completed) {
             request = ++lastRequest;
             done = completed;
-            watch.emit(Value.Struct.EMPTY
-                    .with("question", Value.of(request))
-                    .with("leftMs", Value.of(left.toMillis())));
+            watch.emit(
+                    Value.Struct.EMPTY.with("question", Value.of(request)).with("leftMs", Value.of(left.toMillis())));
             return () -> {}; // a client's code cannot be interrupted
         }
 
@@ -173,8 +172,8 @@ final class AuthCalls {
         statusCheck.cancel();
         ServerLogin login = logins.view().current(server);
         if (login != null) {
-            statusCheck = timers.after(
-                    Math.min(login.left().toMillis() + 1, Logins.CHECK_INTERVAL_MS), this::refreshStatus);
+            statusCheck =
+                    timers.after(Math.min(login.left().toMillis() + 1, Logins.CHECK_INTERVAL_MS), this::refreshStatus);
         }
     }
 }

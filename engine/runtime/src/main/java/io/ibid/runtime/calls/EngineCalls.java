@@ -1,11 +1,11 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
-import io.ibid.runtime.Engine;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Registers the calls that every host has, and ends them when the database closes. Loop only. */
 public final class EngineCalls {

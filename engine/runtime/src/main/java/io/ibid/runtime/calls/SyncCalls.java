@@ -1,25 +1,19 @@
 package io.ibid.runtime.calls;
 
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.env.Timers;
-import io.ibid.runtime.Engine;
-import io.ibid.runtime.sync.Dialling;
-import io.ibid.runtime.login.Logins;
 import io.ibid.core.database.Database;
-import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
-import io.ibid.runtime.login.LoginStore;
-import io.ibid.runtime.sync.Subscription;
+import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.sync.Dialling;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

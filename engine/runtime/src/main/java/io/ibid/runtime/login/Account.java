@@ -128,7 +128,7 @@ final class Account {
         } else {
             renewal.stop();
             handlers.abandon();
-            failRequests("the server is no longer dialled");
+            failRequests();
         }
     }
 
@@ -256,7 +256,7 @@ final class Account {
     void close() {
         secret = null;
         setDialled(false);
-        failRequests("the database is closed");
+        failRequests();
         List.copyOf(attempts).forEach(Attempt::discard);
     }
 
@@ -269,9 +269,8 @@ final class Account {
         context.loop().execute(request::resume);
     }
 
-    private void failRequests(String reason) {
-        ConnectionFailure cause = new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, reason);
-        List.copyOf(requests).forEach(request -> request.fail(cause));
+    private void failRequests() {
+        List.copyOf(requests).forEach(request -> request.fail(Logins.NOT_LOGGED_IN));
     }
 
     /** A dial that waits for a token. It has ended once it has left {@link #requests}. */
@@ -337,9 +336,7 @@ final class Account {
             ServerLogin login = current();
             if (login == null) {
                 reported = failure;
-                fail(Objects.requireNonNullElse(
-                        failure,
-                        new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server")));
+                fail(Objects.requireNonNullElse(failure, Logins.NOT_LOGGED_IN));
             } else if (tryEnd()) {
                 done.accept(login.credential());
             }

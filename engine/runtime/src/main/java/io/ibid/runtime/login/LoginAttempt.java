@@ -115,15 +115,19 @@ final class LoginAttempt {
                 throw new UncheckedIOException(failure);
             }
         };
-        context.host().offload().run(task, failure -> run(() -> {
-            if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
-                throw unchecked.getCause();
-            }
-            if (failure != null) {
-                throw asError(failure);
-            }
-            next.accept(result.getFirst());
-        }));
+        context.host()
+                .offload()
+                .run(
+                        task,
+                        failure -> run(() -> {
+                            if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
+                                throw unchecked.getCause();
+                            }
+                            if (failure != null) {
+                                throw asError(failure);
+                            }
+                            next.accept(result.getFirst());
+                        }));
     }
 
     static IbidException asError(Throwable failure) {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate and grant of a login. It is a {@link PeerCredential} where peers run TLS, and an
+ * The certificate and grant of a login. It is a {@code PeerCredential} where peers run TLS, and an
  * {@link EncodedCredential} in a browser.
  */
 public interface LoginCredential {

@@ -1,11 +1,11 @@
 package io.ibid.runtime.login;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.runtime.link.ServerAddress;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** How an attempt to log in has ended. */
 public sealed interface LoginOutcome {

@@ -1,11 +1,9 @@
 package io.ibid.runtime.login;
 
-import io.ibid.core.env.Clock;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
@@ -13,7 +11,6 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ConnectionException;
-import io.ibid.runtime.link.ServerAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +56,7 @@ public final class LoginProtocol {
      * @param first the first response
      * @param revocationsDigest null if the revocations of this server do not bind the device
      */
-    String request(Value.Struct first, Logins.Secret secret, @Nullable String revocationsDigest)
-            throws IOException {
+    String request(Value.Struct first, Logins.Secret secret, @Nullable String revocationsDigest) throws IOException {
         String challenge = text(first, "challenge");
         byte[] signature = host.signer().apply(challenge.getBytes(StandardCharsets.US_ASCII));
         Value.Struct.Builder request = Value.Struct.builder()
@@ -169,7 +164,8 @@ public final class LoginProtocol {
 
     /** Returns a hash that identifies the secret without revealing its token. */
     String hash(Logins.Secret secret) {
-        byte[] salted = (host.peerKey() + '\n' + secret.provider() + '\n' + secret.token()).getBytes(StandardCharsets.UTF_8);
+        byte[] salted =
+                (host.peerKey() + '\n' + secret.provider() + '\n' + secret.token()).getBytes(StandardCharsets.UTF_8);
         return Hex.format(Sha256.digest().digest(salted));
     }
 

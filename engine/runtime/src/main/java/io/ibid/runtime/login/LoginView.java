@@ -1,7 +1,7 @@
 package io.ibid.runtime.login;
 
-import java.util.Collections;
 import io.ibid.runtime.link.ServerAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoginView {
     /** The view of a device that knows no server. */
-    public static final LoginView NONE = new LoginView(Collections.emptySortedMap(), List.of(), null, PublishedLogin.none());
+    public static final LoginView NONE =
+            new LoginView(Collections.emptySortedMap(), List.of(), null, PublishedLogin.none());
 
     /**
      * A server whose login identifies this device, unlike one at which it is a guest.

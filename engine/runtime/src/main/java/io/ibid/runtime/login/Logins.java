@@ -42,6 +42,10 @@ public final class Logins {
     /** How often a login's age is checked, and how often one is requested while nobody is logged in. */
     public static final long CHECK_INTERVAL_MS = 5_000;
 
+    /** Why a dial fails if it has got no login, and no attempt has failed. */
+    public static final ConnectionFailure NOT_LOGGED_IN =
+            new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server");
+
     private static final Secret GUEST = new Secret(DEVELOPMENT, "development");
 
     /** The provider and the token that a device logs in with. */
@@ -131,8 +135,7 @@ public final class Logins {
     private Account accountAt(ServerAddress server, boolean isGuest) {
         Account account = accounts.get(server);
         if (account == null) {
-            account =
-                    new Account(context, kept, server, isGuest ? null : key -> obeys(server, key), this::onChanged);
+            account = new Account(context, kept, server, isGuest ? null : key -> obeys(server, key), this::onChanged);
             accounts.put(server, account);
             onChanged();
             account.setDialled(dialled.contains(server.toString()));
@@ -202,7 +205,7 @@ public final class Logins {
      */
     public void awaitToken(ServerAddress server, Consumer<String> done, Consumer<ConnectionFailure> failed) {
         if (isClosed) {
-            context.loop().execute(() -> failed.accept(LoginOutcome.Failed.discarded().cause()));
+            context.loop().execute(() -> failed.accept(NOT_LOGGED_IN));
         } else {
             accountAt(server, false).awaitToken(done, failed);
         }

@@ -42,7 +42,9 @@ final class PublishedLogin {
         return Objects.equals(present, credential)
                 ? null
                 : new PublishedLogin(
-                        present, userInEffect(credential == null ? null : credential.grant().userId()));
+                        present,
+                        userInEffect(
+                                credential == null ? null : credential.grant().userId()));
     }
 
     /** Returns the login in the form that the database enforces. */

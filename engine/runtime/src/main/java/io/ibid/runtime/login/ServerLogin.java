@@ -90,7 +90,14 @@ public record ServerLogin(
         LoginCredential successor = certified == null ? null : certified.successor();
         if (successor != null && successorCredential != null) {
             return new ServerLogin(
-                    successorCredential, userId, clientInfo, successor, requiresCredentials, secretHash, lifetime, null);
+                    successorCredential,
+                    userId,
+                    clientInfo,
+                    successor,
+                    requiresCredentials,
+                    secretHash,
+                    lifetime,
+                    null);
         }
         Lifetime ended = Lifetime.restored(lifetime.clock(), lifetime.totalMs(), 0);
         return new ServerLogin(credential, userId, clientInfo, certified, requiresCredentials, secretHash, ended, null);

@@ -55,7 +55,10 @@ public final class Dialling {
                 database.sync().disconnect(address);
             }
         }
-        List<String> added = wanted.stream().distinct().filter(each -> !addresses.contains(each)).toList();
+        List<String> added = wanted.stream()
+                .distinct()
+                .filter(each -> !addresses.contains(each))
+                .toList();
         addresses.addAll(added);
         boolean wasActive = isActive;
         isActive = true;

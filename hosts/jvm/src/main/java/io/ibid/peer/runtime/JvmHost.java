@@ -1,11 +1,7 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.peer.runtime.folder.LoginFile;
-import io.ibid.peer.transport.Transport;
-import io.ibid.runtime.login.LoginHost;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
-import io.ibid.core.env.Links;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.peer.logging.LogCollection;
@@ -13,13 +9,16 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.peer.runtime.thread.SystemClock;
+import io.ibid.peer.transport.Transport;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
 import java.util.concurrent.Executor;

@@ -27,7 +27,6 @@ import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
-import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.folder.ReserveFile;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
 import io.ibid.peer.runtime.statement.Administration;
@@ -153,7 +152,14 @@ public final class OpenDatabase implements AutoCloseable {
         }
         DeviceLogs logs = new DeviceLogs(this, engine, options.server());
         this.sync = new SyncControl(
-                database, loop, transport, engine.dialling(), engine.gate(), lanSetup(options, directory), this::closedError, logs::start);
+                database,
+                loop,
+                transport,
+                engine.dialling(),
+                engine.gate(),
+                lanSetup(options, directory),
+                this::closedError,
+                logs::start);
 
         this.localState =
                 new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);

@@ -1,11 +1,5 @@
 package io.ibid.peer.transport;
 
-import java.util.Objects;
-import java.security.GeneralSecurityException;
-import io.ibid.peer.transport.tls.P256Signatures;
-import io.ibid.runtime.login.LoginStore;
-import io.ibid.runtime.login.LoginHost;
-import io.ibid.runtime.login.Logins;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -25,8 +19,8 @@ import io.ibid.peer.transport.link.ShownToken;
 import io.ibid.peer.transport.link.SocketWire;
 import io.ibid.peer.transport.link.WebSocketWire;
 import io.ibid.peer.transport.link.Wire;
-import io.ibid.peer.transport.login.LoginClient;
 import io.ibid.peer.transport.login.BlockingLogins;
+import io.ibid.peer.transport.login.LoginClient;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.CustomTransports;
 import io.ibid.peer.transport.stream.Loopback;
@@ -37,21 +31,27 @@ import io.ibid.peer.transport.stream.StreamLine;
 import io.ibid.peer.transport.stream.TcpConnection;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.Tls;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.peer.transport.tls.TunnelTls;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginHost;
+import io.ibid.runtime.login.LoginStore;
+import io.ibid.runtime.login.Logins;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -110,12 +110,7 @@ public final class Transport implements Links, AutoCloseable {
      * @param peerKey its name
      * @param shared the key that all peers have who are let in; null if there is none
      */
-    public Transport(
-            Executor loop,
-            Executor soon,
-            KeyPair device,
-            String peerKey,
-            @Nullable SharedKey shared) {
+    public Transport(Executor loop, Executor soon, KeyPair device, String peerKey, @Nullable SharedKey shared) {
         Rejections rejections = new Rejections();
         this.peerKey = peerKey;
         this.device = device;
@@ -270,7 +265,7 @@ public final class Transport implements Links, AutoCloseable {
         configuredAddresses = Set.copyOf(addresses);
     }
 
-    /** Opens the streams of the custom transports among these addresses, and closes the others. Not on the loop. */
+    /** Allows dials of the custom transports among these addresses, and closes the others. Not on the loop. */
     public void dialCustom(Collection<String> addresses) {
         custom.onDialling(addresses);
     }

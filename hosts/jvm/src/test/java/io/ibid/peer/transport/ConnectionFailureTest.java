@@ -1,6 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.runtime.thread.SystemClock;
 import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_INTERVAL_MS;
@@ -12,12 +11,13 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.runtime.login.ServerLogin;
-import io.ibid.runtime.login.Logins;
+import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.FreePort;

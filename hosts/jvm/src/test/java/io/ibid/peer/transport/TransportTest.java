@@ -12,8 +12,8 @@ import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.runtime.login.Logins;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -346,6 +346,7 @@ class TransportTest {
 
     @Test
     void a_dial_that_waits_for_a_login_ends_with_the_transport() throws Exception {
+        TestLogins.attach(transport, loop, "{}", login -> {});
         Recorder dialling = new Recorder();
         transport.dial("ws://127.0.0.1:1", dialling);
         transport.close();

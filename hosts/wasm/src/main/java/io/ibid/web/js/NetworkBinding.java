@@ -1,8 +1,8 @@
 package io.ibid.web.js;
 
-import io.ibid.runtime.login.LoginHttp;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.runtime.login.LoginHttp;
 import io.ibid.web.sync.Network;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSFunctor;

@@ -1,7 +1,7 @@
 package io.ibid.web.sync;
 
-import io.ibid.runtime.login.LoginHttp;
 import io.ibid.core.env.ConnectionFailure;
+import io.ibid.runtime.login.LoginHttp;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.ibid.web.sync;
 
-import io.ibid.runtime.login.LoginProtocol;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginHttp;
+import io.ibid.runtime.login.LoginProtocol;
 import java.net.URI;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -69,7 +69,13 @@ final class SocketLink implements Link, Network.SocketListener {
     private long longestSilenceMs;
 
     /** @param allowanceMs the {@link #nextAllowanceMs} of the previous link to this server, or 0 */
-    SocketLink(Loop loop, ServerClient client, ServerAddress server, Owner owner, long allowanceMs, Links.Dialler dialler) {
+    SocketLink(
+            Loop loop,
+            ServerClient client,
+            ServerAddress server,
+            Owner owner,
+            long allowanceMs,
+            Links.Dialler dialler) {
         this.loop = loop;
         this.server = server;
         this.owner = owner;

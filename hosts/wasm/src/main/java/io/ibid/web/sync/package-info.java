@@ -1,7 +1,6 @@
 /**
- * Logins and sync over the host's {@code fetch} and WebSocket. Begin with {@link io.ibid.web.sync.SyncCalls}. The rules
- * are those of the JVM, in {@code io.ibid.peer.transport.login}; these classes only drive them with timers and
- * callbacks. Loop only.
+ * The browser's effects for sync: HTTP requests, WebSockets, and the rules for tabs that send their calls again to a new
+ * leader. The runtime's {@link io.ibid.runtime.login.Logins} and {@link io.ibid.runtime.sync.Dialling} drive them.
  */
 @NullMarked
 package io.ibid.web.sync;

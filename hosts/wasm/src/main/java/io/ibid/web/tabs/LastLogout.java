@@ -4,8 +4,8 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.login.LoginStore;
 import java.io.IOException;
 import org.slf4j.Logger;
 

@@ -1,6 +1,5 @@
 package io.ibid.web.tabs;
 
-import io.ibid.runtime.login.LoginStore;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Indexing;
 import io.ibid.core.env.Logs;
@@ -19,6 +18,7 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.Replies;
 import io.ibid.runtime.calls.StatementWrite;
+import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.statement.IndexChanges;
 import java.util.ArrayList;
 import java.util.List;

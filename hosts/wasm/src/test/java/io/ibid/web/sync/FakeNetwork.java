@@ -1,8 +1,8 @@
 package io.ibid.web.sync;
 
-import io.ibid.runtime.login.LoginHttp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.runtime.login.LoginHttp;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
-import io.ibid.runtime.login.LoginProtocol;
-import io.ibid.peer.transport.tls.EncodedCredential;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.web.engine.TestLoop;
 import java.util.ArrayList;
@@ -65,7 +63,7 @@ class SocketLinkTest {
         Recorder recorder = new Recorder();
         return new SocketLink(
                 host.loop(),
- new ServerClient(network),
+                new ServerClient(network),
                 ServerAddress.parse("http://localhost"),
                 recorder,
                 allowanceMs,

@@ -1,6 +1,5 @@
 package io.ibid.web.sync;
 
-import io.ibid.web.tabs.LastLogout;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -8,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
+import io.ibid.web.tabs.LastLogout;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

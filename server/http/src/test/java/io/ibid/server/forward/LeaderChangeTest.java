@@ -1,6 +1,5 @@
 package io.ibid.server.forward;
 
-import io.ibid.peer.transport.login.BlockingLogins;
 import static io.ibid.server.RealServer.KEY;
 import static io.ibid.server.forward.FakeCluster.count;
 import static io.ibid.server.forward.FakeCluster.field;
@@ -25,10 +24,11 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.runtime.login.Logins;
+import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;

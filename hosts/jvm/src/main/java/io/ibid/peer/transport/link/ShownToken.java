@@ -1,8 +1,8 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.runtime.login.ServerLogin;
 import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.ServerLogin;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class BlockingLogins {
     private final Executor loop;
 
-    /** The waits in progress. Closing cancels them, because the loop may end after that. */
-    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+    /** The actions that cancel the waits in progress. Closing runs them, because the loop may end after that. */
+    private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
 
@@ -188,7 +188,7 @@ public final class BlockingLogins {
         CompletableFuture<Object> outcome = new CompletableFuture<>();
         post(on -> on.awaitToken(server, outcome::complete, cause -> outcome.complete(new ConnectionException(cause))));
         try {
-            Object result = await(outcome, new IOException("the database is closed"));
+            Object result = await(outcome, new ConnectionException(Logins.NOT_LOGGED_IN));
             if (result instanceof IOException failure) {
                 throw failure;
             }
@@ -230,7 +230,7 @@ public final class BlockingLogins {
             awaitUninterruptibly(done);
         }
         isClosed = true;
-        waits.forEach(wait -> wait.cancel(false));
+        waits.forEach(Runnable::run);
         signalChange();
     }
 
@@ -259,10 +259,11 @@ public final class BlockingLogins {
 
     /** Returns the result, or the given value if the logins are closed without one. */
     private <T> T await(CompletableFuture<T> result, T whenClosed) throws InterruptedException {
-        waits.add(result);
+        Runnable cancel = () -> result.cancel(false);
+        waits.add(cancel);
         try {
             if (isClosed) {
-                result.cancel(false);
+                cancel.run();
             }
             return result.get();
         } catch (CancellationException closed) {
@@ -270,7 +271,7 @@ public final class BlockingLogins {
         } catch (ExecutionException e) {
             throw new AssertionError("the loop reports failures as results", e);
         } finally {
-            waits.remove(result);
+            waits.remove(cancel);
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.ibid.peer.transport.tls;
 
-import static io.ibid.peer.transport.tls.Der.element;
-import static io.ibid.peer.transport.tls.Der.oid;
-import static io.ibid.peer.transport.tls.Der.sequence;
+import static io.ibid.runtime.login.Der.element;
+import static io.ibid.runtime.login.Der.oid;
+import static io.ibid.runtime.login.Der.sequence;
 
+import io.ibid.runtime.login.CertificateFields;
+import io.ibid.runtime.login.Der;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,14 +18,19 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Builds an X.509 certificate of version 3 (RFC 5280) that a P-256 key signs. Names are passed in DER. */
 final class CertificateBuilder {
+    private static final int UTC_TIME = 0x17;
+    private static final int GENERALIZED_TIME = 0x18;
     static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
@@ -65,7 +72,7 @@ final class CertificateBuilder {
                 Der.integer(new BigInteger(SERIAL_BITS, RANDOM)),
                 ECDSA_WITH_SHA256,
                 issuer,
-                sequence(Der.time(from), Der.time(until)),
+                sequence(time(from), time(until)),
                 subject,
                 key.getEncoded());
     }
@@ -137,10 +144,20 @@ final class CertificateBuilder {
     X509Certificate sign(PrivateKey issuer) throws GeneralSecurityException {
         List<byte[]> all = new ArrayList<>(fields);
         if (!extensions.isEmpty()) {
-            all.add(element(CertificateExtensions.TAG, sequence(extensions.toArray(new byte[0][]))));
+            all.add(element(CertificateFields.EXTENSIONS_TAG, sequence(extensions.toArray(new byte[0][]))));
         }
         byte[] body = sequence(all.toArray(new byte[0][]));
         byte[] signature = element(Der.BIT_STRING, new byte[1], P256Signatures.signInDer(issuer, body));
         return Pem.certificate(sequence(body, ECDSA_WITH_SHA256, signature));
+    }
+
+    /** RFC 5280 demands two digits for the years from 1950 to 2049, and four for the others. */
+    private static byte[] time(Instant instant) {
+        int year = instant.atOffset(ZoneOffset.UTC).getYear();
+        boolean isShort = year >= 1950 && year < 2050;
+        DateTimeFormatter format =
+                DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+        String text = format.format(instant).substring(isShort ? 2 : 0);
+        return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.tls;
 
+import io.ibid.runtime.login.EncodedCredential;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import javax.crypto.Mac;

@@ -1,6 +1,7 @@
 package io.ibid.peer.transport.tls;
 
 import io.ibid.core.env.Signatures;
+import io.ibid.runtime.login.Der;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

@@ -5,8 +5,11 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.login.CertificateFields;
+import io.ibid.runtime.login.EncodedCredential;
 import io.ibid.runtime.login.LoginCredential;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -37,7 +40,6 @@ public record PeerCredential(
     static final String OTHER_AUTHORITY =
             "the remote peer's certificate is from another CA; both peers must log in at the same server and database";
 
-
     public PeerCredential(X509Certificate certificate, Grant grant, X509Certificate authority) {
         this(certificate, grant, authority, null, null);
     }
@@ -50,7 +52,7 @@ public record PeerCredential(
      */
     X509Certificate verify(X509Certificate remote) throws CertificateException {
         X509Certificate trusted = trustedIn(remote);
-        if (CertificateExtensions.find(trusted, EncodedCredential.RETIRED_KEY_OID) != null
+        if (extensionOf(trusted, EncodedCredential.RETIRED_KEY_OID) != null
                 && Arrays.equals(peerKeyOf(trusted), PublicPoint.of((ECPublicKey) trusted.getPublicKey()))) {
             throw new CertificateException(
                     "the remote peer poses as the server, with a key from before the server's key rotation");
@@ -60,7 +62,7 @@ public record PeerCredential(
 
     /** The name of the holder of a certificate that {@link #verify} has returned. */
     static byte[] peerKeyOf(X509Certificate verified) {
-        byte[] retired = CertificateExtensions.find(verified, EncodedCredential.RETIRED_KEY_OID);
+        byte[] retired = extensionOf(verified, EncodedCredential.RETIRED_KEY_OID);
         return retired == null || retired.length < EncodedCredential.CONTENT_OFFSET
                 ? PublicPoint.of((ECPublicKey) verified.getPublicKey())
                 : Arrays.copyOfRange(retired, EncodedCredential.CONTENT_OFFSET, retired.length);
@@ -91,7 +93,7 @@ public record PeerCredential(
      * same.
      */
     private static @Nullable X509Certificate enclosedIn(X509Certificate outer) throws CertificateException {
-        byte[] extension = CertificateExtensions.find(outer, EncodedCredential.SUCCESSOR_OID);
+        byte[] extension = extensionOf(outer, EncodedCredential.SUCCESSOR_OID);
         if (extension == null) {
             return null;
         }
@@ -104,12 +106,12 @@ public record PeerCredential(
 
     /** Whether a certificate has the form of a login's. This verifies nothing. */
     static boolean isOfLogin(X509Certificate certificate) {
-        return CertificateExtensions.find(certificate, EncodedCredential.GRANT_HASH_OID) != null;
+        return extensionOf(certificate, EncodedCredential.GRANT_HASH_OID) != null;
     }
 
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
-        return EncodedCredential.isHashOf(CertificateExtensions.find(certificate, EncodedCredential.GRANT_HASH_OID), encodedGrant);
+        return EncodedCredential.isHashOf(extensionOf(certificate, EncodedCredential.GRANT_HASH_OID), encodedGrant);
     }
 
     @Override
@@ -180,5 +182,14 @@ public record PeerCredential(
     @Override
     public String toString() {
         return "PeerCredential[" + grant.userId() + ", serial " + certificate.getSerialNumber() + "]";
+    }
+
+    /** See {@link CertificateFields#findExtension}. */
+    private static byte @Nullable [] extensionOf(X509Certificate certificate, String oid) {
+        try {
+            return CertificateFields.findExtension(certificate.getTBSCertificate(), oid);
+        } catch (CertificateEncodingException malformed) {
+            return null; // such a certificate proves no grant
+        }
     }
 }

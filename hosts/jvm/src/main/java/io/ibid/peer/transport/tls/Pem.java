@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.tls;
 
+import io.ibid.runtime.login.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;

@@ -1,28 +1,27 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.runtime.login.ServerLogin;
-import io.ibid.runtime.login.KeptLogins;
-import java.util.ArrayList;
-import java.util.List;
-import io.ibid.core.env.Timers;
-import io.ibid.core.env.Offload;
-import io.ibid.peer.runtime.thread.SystemClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
 import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.encryption.DataCipher;
-import io.ibid.testkit.Wait;
+import io.ibid.runtime.login.KeptLogins;
+import io.ibid.runtime.login.ServerLogin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +86,8 @@ class KeptLoginsTest {
     @ValueSource(longs = {2, 20_000, -2, -20_000})
     void a_device_that_starts_with_a_wrong_date_is_logged_in_after_the_correction(long daysBehind) {
         long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
-        ServerLogin kept = afterRestarts(login(trueMs, ServerLogin.Lifetime.restored(CLOCK, HOUR_MS, trueMs + HOUR_MS)));
+        ServerLogin kept =
+                afterRestarts(login(trueMs, ServerLogin.Lifetime.restored(CLOCK, HOUR_MS, trueMs + HOUR_MS)));
 
         assertThat(kept.left().toMillis()).isLessThanOrEqualTo(HOUR_MS);
         assertThat(kept.leftMs(trueMs + HOUR_MS / 2)).isEqualTo(HOUR_MS / 2);
@@ -143,7 +143,8 @@ class KeptLoginsTest {
     @Tag("slow")
     void no_clock_brings_back_a_login_that_the_server_has_rejected() {
         long nowMs = System.currentTimeMillis();
-        ServerLogin ended = login(nowMs, ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS)).rejected();
+        ServerLogin ended =
+                login(nowMs, ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS)).rejected();
 
         for (ServerLogin same : new ServerLogin[] {ended, afterRestarts(ended)}) {
             assertThat(same.leftMs(nowMs + 1)).isZero();

@@ -9,6 +9,8 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.login.EncodedCredential;
+import io.ibid.runtime.login.PemBlocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;

@@ -3,6 +3,8 @@ package io.ibid.peer.transport.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.transport.TestKeys;
+import io.ibid.runtime.login.Der;
+import io.ibid.runtime.login.EncodedCredential;
 import java.security.KeyPair;
 import java.security.Signature;
 import java.security.cert.X509Certificate;

@@ -2,6 +2,8 @@ package io.ibid.peer.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.runtime.login.CertificateFields;
+import io.ibid.runtime.login.Der;
 import io.ibid.testkit.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.security.KeyPair;
@@ -31,7 +33,7 @@ class DerJazzerTest implements FuzzTarget {
     @Override
     public boolean accepts(byte[] input) {
         assertThat(Der.readContent(ByteBuffer.wrap(Der.sequence(input)))).isEqualTo(input);
-        byte[] value = CertificateExtensions.find(input, OID);
+        byte[] value = CertificateFields.findExtension(input, OID);
         if (value != null && value.length > 0) {
             assertThat(input).containsSequence(value);
         }

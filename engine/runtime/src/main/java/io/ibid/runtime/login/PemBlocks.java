@@ -1,18 +1,18 @@
-package io.ibid.peer.transport.tls;
+package io.ibid.runtime.login;
 
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
 /** The labelled blocks of PEM text (RFC 7468), whatever they hold. */
-final class PemBlocks {
-    static final String CERTIFICATE = "CERTIFICATE";
+public final class PemBlocks {
+    public static final String CERTIFICATE = "CERTIFICATE";
 
     private static final int LINE_CHARS = 64;
 
     private PemBlocks() {}
 
-    static String write(String label, byte[] der) {
+    public static String write(String label, byte[] der) {
         String base64 = Base64.getEncoder().encodeToString(der);
         StringBuilder text = new StringBuilder("-----BEGIN " + label + "-----\n");
         for (int from = 0; from < base64.length(); from += LINE_CHARS) {
@@ -23,7 +23,7 @@ final class PemBlocks {
     }
 
     /** @throws IllegalArgumentException if a block with the label is not base64 */
-    static List<byte[]> read(String label, String text) {
+    public static List<byte[]> read(String label, String text) {
         String begin = "-----BEGIN " + label + "-----";
         List<byte[]> blocks = new ArrayList<>();
         for (int at = text.indexOf(begin); at >= 0; at = text.indexOf(begin, at)) {

@@ -1,4 +1,4 @@
-package io.ibid.peer.transport.tls;
+package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
@@ -8,7 +8,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.login.LoginCredential;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -42,8 +41,8 @@ public record EncodedCredential(
     public static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
 
     /**
-     * The certificate extension with a peer key that names a server but no longer authenticates it; see
-     * {@link Authorities#serverIdentity}.
+     * The certificate extension with a peer key that names a server but no longer authenticates it, as after a
+     * rotation of its CA.
      */
     public static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
 
@@ -123,7 +122,7 @@ public record EncodedCredential(
     }
 
     /** Whether a certificate's extension vouches for this grant. */
-    static boolean isHashOf(byte @Nullable [] extension, byte[] encodedGrant) {
+    public static boolean isHashOf(byte @Nullable [] extension, byte[] encodedGrant) {
         byte[] hash = Sha256.digest().digest(encodedGrant);
         return Arrays.equals(contentOf(extension, hash.length), hash);
     }
@@ -137,8 +136,7 @@ public record EncodedCredential(
 
     @Override
     public @Nullable Attestation attestation() {
-        byte[] signature = contentOf(
-                new CertificateFields(certificate).extension(ATTESTATION_OID), Signatures.BYTES);
+        byte[] signature = contentOf(new CertificateFields(certificate).extension(ATTESTATION_OID), Signatures.BYTES);
         return signature == null ? null : Attestation.of(grant, signature);
     }
 

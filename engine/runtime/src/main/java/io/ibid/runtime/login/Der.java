@@ -1,37 +1,30 @@
-package io.ibid.peer.transport.tls;
+package io.ibid.runtime.login;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Collections;
-import java.util.Locale;
 import java.util.StringTokenizer;
 
 /**
  * The part of ASN.1's distinguished encoding (X.690) that Ibid's certificates and signatures need. The platform parses
  * certificates.
  */
-final class Der {
-    static final int BOOLEAN = 0x01;
+public final class Der {
+    public static final int BOOLEAN = 0x01;
     static final int INTEGER = 0x02;
-    static final int BIT_STRING = 0x03;
-    static final int OCTET_STRING = 0x04;
-    static final int UTF8_STRING = 0x0c;
+    public static final int BIT_STRING = 0x03;
+    public static final int OCTET_STRING = 0x04;
+    public static final int UTF8_STRING = 0x0c;
     static final int SEQUENCE = 0x30;
-    static final int SET = 0x31;
+    public static final int SET = 0x31;
 
     private static final int OBJECT_IDENTIFIER = 0x06;
-    private static final int UTC_TIME = 0x17;
-    private static final int GENERALIZED_TIME = 0x18;
 
     private Der() {}
 
-    static byte[] element(int tag, byte[]... contents) {
+    public static byte[] element(int tag, byte[]... contents) {
         int length = 0;
         for (byte[] content : contents) {
             length += content.length;
@@ -49,15 +42,15 @@ final class Der {
         return out.toByteArray();
     }
 
-    static byte[] sequence(byte[]... elements) {
+    public static byte[] sequence(byte[]... elements) {
         return element(SEQUENCE, elements);
     }
 
-    static byte[] integer(BigInteger value) {
+    public static byte[] integer(BigInteger value) {
         return element(INTEGER, value.toByteArray());
     }
 
-    static byte[] oid(String dotted) {
+    public static byte[] oid(String dotted) {
         String[] arcs = Collections.list(new StringTokenizer(dotted, ".")).toArray(new String[0]);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(40 * Integer.parseInt(arcs[0]) + Integer.parseInt(arcs[1]));
@@ -70,18 +63,8 @@ final class Der {
         return element(OBJECT_IDENTIFIER, out.toByteArray());
     }
 
-    /** RFC 5280 demands two digits for the years from 1950 to 2049, and four for the others. */
-    static byte[] time(Instant instant) {
-        int year = instant.atOffset(ZoneOffset.UTC).getYear();
-        boolean isShort = year >= 1950 && year < 2050;
-        DateTimeFormatter format =
-                DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-        String text = format.format(instant).substring(isShort ? 2 : 0);
-        return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** Like {@link #readContent}, for an element that contains further ones. */
-    static ByteBuffer enter(ByteBuffer in) {
+    /** As {@link #readContent}, for an element that holds further ones. */
+    public static ByteBuffer enter(ByteBuffer in) {
         return ByteBuffer.wrap(readContent(in));
     }
 
@@ -90,7 +73,7 @@ final class Der {
      *
      * @throws BufferUnderflowException if the input ends before it
      */
-    static byte[] readContent(ByteBuffer in) {
+    public static byte[] readContent(ByteBuffer in) {
         in.get();
         int first = in.get() & 0xff;
         int length = first < 0x80 ? first : 0;
