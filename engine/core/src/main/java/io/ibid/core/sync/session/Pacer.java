@@ -152,9 +152,9 @@ final class Pacer {
         baseMs = Math.min(baseMs, roundTripMs);
         resize(probe.bytesAhead(), roundTripMs, nowMs);
         if (phase == Phase.MEASURING) {
+            // Bulk data goes next, even if the measurement took so long that another one is due.
             phase = phase.transitionTo(Phase.PACING, this);
-        }
-        if (phase == Phase.PACING && SyncThreshold.PACING_REMEASURE_MS.isReachedBy(nowMs - baseMeasuredAtMs)) {
+        } else if (phase == Phase.PACING && SyncThreshold.PACING_REMEASURE_MS.isReachedBy(nowMs - baseMeasuredAtMs)) {
             phase = phase.transitionTo(Phase.DRAINING, this); // the route may have become longer
         }
         if (phase == Phase.DRAINING && arrivedBytes == sentBytes) {
