@@ -3,9 +3,10 @@ package io.ibid.bench.server;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.peer.transport.http.Response;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -21,13 +22,12 @@ import java.nio.channels.SocketChannel;
 final class HttpConnection implements Closeable {
     private static final int READ_TIMEOUT_MS = 60_000;
     private static final int BUFFER_BYTES = 2_048;
-    private static final String CONTENT_LENGTH = "content-length:";
     private static final String HOST_HEADER = "Host: " + BenchServer.HOST + "\r\n";
 
     private final int port;
     private final Kind kind;
     private Socket socket;
-    private DataInputStream in;
+    private InputStream in;
     private Output out;
 
     enum Kind {
@@ -61,11 +61,11 @@ final class HttpConnection implements Closeable {
             ChannelStream stream = kind == Kind.SOCKET ? null : new ChannelStream(channel());
             if (stream != null && kind == Kind.TLS_CHANNEL) {
                 TlsStream tls = new TlsStream(stream);
-                in = new DataInputStream(tls);
+                in = tls;
                 out = tls::write;
             } else {
                 InputStream plain = stream == null ? socket.getInputStream() : stream;
-                in = new DataInputStream(new BufferedInputStream(plain, BUFFER_BYTES));
+                in = new BufferedInputStream(plain, BUFFER_BYTES);
                 out = stream == null ? socket.getOutputStream()::write : stream::write;
             }
             socket.setSoTimeout(READ_TIMEOUT_MS);
@@ -108,7 +108,7 @@ final class HttpConnection implements Closeable {
         return socket.getChannel();
     }
 
-    DataInputStream input() {
+    InputStream input() {
         return in;
     }
 
@@ -116,38 +116,21 @@ final class HttpConnection implements Closeable {
         out.write(bytes);
     }
 
-    /** Returns the body of the response, which must have a Content-Length unless it is empty. */
+    /** Returns the body of the response. */
     private String exchange(String request, int expectedStatus) throws IOException {
         write(request.getBytes(UTF_8));
-        String status = readLine();
-        int length = 0;
-        boolean isLast = false;
-        for (String header = readLine(); !header.isEmpty(); header = readLine()) {
-            isLast |= header.equalsIgnoreCase("connection: close");
-            if (header.regionMatches(true, 0, CONTENT_LENGTH, 0, CONTENT_LENGTH.length())) {
-                length = Integer.parseInt(
-                        header.substring(CONTENT_LENGTH.length()).strip());
-            }
+        Response response = Response.read(in);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        response.readBody(in, bytes);
+        String body = bytes.toString(UTF_8);
+        if (response.status() != expectedStatus) {
+            throw new IOException("the server responded with status " + response.status() + ": " + body);
         }
-        String body = new String(in.readNBytes(length), UTF_8);
-        if (!status.startsWith("HTTP/1.1 " + expectedStatus)) {
-            throw new IOException("the server responded with " + status + ": " + body);
-        }
-        if (isLast) { // the server ends a connection after a slow statement
+        if (!response.keepsConnection()) { // the server ends a connection after a slow statement
             close();
             connect();
         }
         return body;
-    }
-
-    private String readLine() throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int next = in.readUnsignedByte(); next != '\n'; next = in.readUnsignedByte()) {
-            if (next != '\r') {
-                line.append((char) next);
-            }
-        }
-        return line.toString();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ibid.bench.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.peer.transport.http.Response;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ final class NoisyTenant implements Closeable {
     private static final int BODIES = 2;
     private static final int BACKUPS = 2;
     private static final int REMOTE_QUERIES = 4;
-    private static final Set<String> EXPECTED = Set.of("HTTP/1.1 200", "HTTP/1.1 429", "HTTP/1.1 503");
+    private static final Set<Integer> EXPECTED = Set.of(200, 429, 503);
 
     private final BenchTenant tenant;
     private final List<HttpConnection> connections = new ArrayList<>();
@@ -72,9 +73,9 @@ final class NoisyTenant implements Closeable {
     }
 
     private static void awaitStatus(HttpConnection connection) throws IOException {
-        String status = new String(connection.input().readNBytes("HTTP/1.1 200".length()), UTF_8);
+        int status = Response.read(connection.input()).status();
         if (!EXPECTED.contains(status)) {
-            throw new BenchmarkFailure("a request of the noisy tenant got " + status);
+            throw new BenchmarkFailure("a request of the noisy tenant got status " + status);
         }
     }
 

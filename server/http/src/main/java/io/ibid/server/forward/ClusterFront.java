@@ -2,7 +2,6 @@ package io.ibid.server.forward;
 
 import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 
-import io.helidon.common.buffers.DataReader;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.core.error.ErrorCode;
@@ -11,6 +10,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.Transport;
+import io.ibid.peer.transport.http.Response;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.database.Databases;
@@ -26,7 +26,9 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -231,14 +233,15 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
                     .whileSilent(
                             Math.toIntExact(timeout.toMillis()),
                             () -> lease.connection().abort("no response within " + timeout.toMillis() + " ms"));
-            DataReader in = lease.connection().reader();
+            InputStream in = lease.connection().in();
             lease.connection().send(head.bytes());
-            MemberResponse response = MemberResponse.read(in);
-            String body = new String(response.body(in).readAllBytes(), StandardCharsets.UTF_8);
+            Response response = Response.read(in);
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            response.readBody(in, body);
             if (response.keepsConnection()) {
                 lease.recycle();
             }
-            return new Reply(response.status(), body);
+            return new Reply(response.status(), body.toString(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new IbidException(
                     ErrorCode.CLUSTER_UNAVAILABLE, "cannot reach the server " + member + ": " + e.getMessage(), e);

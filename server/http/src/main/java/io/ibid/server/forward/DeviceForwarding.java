@@ -6,7 +6,7 @@ import io.helidon.http.Headers;
 import io.helidon.http.WritableHeaders;
 import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsListener;
-import io.helidon.websocket.WsOpCode;
+import io.ibid.peer.transport.http.WebSocketFrame;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.TcpConnection;
 import io.ibid.server.http.Refusal;
@@ -96,14 +96,16 @@ final class DeviceForwarding implements DeviceRouter {
         InputStream in = device.getInputStream();
         byte[] piece = new byte[PIECE_BYTES];
         for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-            tunnel.send(WsOpCode.BINARY, Arrays.copyOf(piece, count), true);
+            tunnel.send(WebSocketFrame.BINARY, Arrays.copyOf(piece, count), true);
         }
         tunnel.finish();
     }
 
     private static void copy(Tunnel tunnel, Socket device) {
         try (device) {
-            for (Tunnel.Frame frame = tunnel.receive(); frame.kind() != WsOpCode.CLOSE; frame = tunnel.receive()) {
+            for (WebSocketFrame frame = tunnel.receive();
+                    frame.opcode() != WebSocketFrame.CLOSE;
+                    frame = tunnel.receive()) {
                 device.getOutputStream().write(frame.payload());
             }
         } catch (IOException e) {

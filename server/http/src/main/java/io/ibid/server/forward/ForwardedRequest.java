@@ -3,13 +3,14 @@ package io.ibid.server.forward;
 import static io.ibid.server.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 
-import io.helidon.http.Header;
+import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.ibid.peer.transport.http.Response;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
@@ -17,8 +18,8 @@ import io.ibid.server.http.Limit;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,7 @@ final class ForwardedRequest {
         try (MemberConnections.Lease lease = connections.lease(leader, exchange.databaseId())) {
             MemberConnection connection = lease.connection();
             connection.whileSilent(ClientWatch.CHECK_EVERY_MS, () -> onSilence(connection));
-            MemberResponse response = buffered != null ? sendWhole(connection, buffered) : stream(connection);
+            Response response = buffered != null ? sendWhole(connection, buffered) : stream(connection);
             if (response.status() == ForwardedHeaders.MISDIRECTED) {
                 phase = Phase.UNSENT;
                 throw new IOException("it does not lead yet, or no longer");
@@ -156,11 +157,11 @@ final class ForwardedRequest {
                 exchange.databaseId());
     }
 
-    private MemberResponse sendWhole(MemberConnection connection, byte[] body) throws IOException {
+    private Response sendWhole(MemberConnection connection, byte[] body) throws IOException {
         RequestHead head = head().add("Content-Length", Integer.toString(body.length));
         markSent();
         connection.send(head.bytes(), body);
-        return MemberResponse.read(connection.reader());
+        return Response.read(connection.in());
     }
 
     private void markSent() {
@@ -168,14 +169,14 @@ final class ForwardedRequest {
         sentAtNs = System.nanoTime();
     }
 
-    private MemberResponse stream(MemberConnection connection) throws IOException {
+    private Response stream(MemberConnection connection) throws IOException {
         long length = RequestBody.declaredLength(exchange.request());
         RequestHead head = length < 0
                 ? head().add("Transfer-Encoding", "chunked")
                 : head().add("Content-Length", Long.toString(length));
         phase = Phase.ANNOUNCED;
         connection.send(head.add("Expect", "100-continue").bytes());
-        MemberResponse response = MemberResponse.read(connection.reader());
+        Response response = Response.readInterimOrFinal(connection.in());
         if (response.status() != 100) {
             if (response.status() != ForwardedHeaders.MISDIRECTED) {
                 RequestBody.refuse(exchange.request());
@@ -189,12 +190,12 @@ final class ForwardedRequest {
             upload(connection, length);
         } catch (IOException refusedEarly) {
             // The leader may have sent an error response before it closed the connection.
-            return MemberResponse.read(connection.reader());
+            return Response.read(connection.in());
         }
         if (phase == Phase.SENT) {
             exchange.response().headers().remove(HeaderNames.CONNECTION);
         }
-        return MemberResponse.read(connection.reader());
+        return Response.read(connection.in());
     }
 
     /**
@@ -237,37 +238,39 @@ final class ForwardedRequest {
      * Passes the response to the client. A short body is received before the head is passed on, so that its loss can
      * still be reported with a status.
      */
-    private void relay(MemberResponse response, MemberConnections.Lease lease) throws IOException {
-        long length = response.length();
-        boolean hasBody = !exchange.isHead() && response.status() != 304;
-        InputStream body = hasBody ? response.body(lease.connection().reader()) : InputStream.nullInputStream();
+    private void relay(Response response, MemberConnections.Lease lease) throws IOException {
+        MemberConnection connection = lease.connection();
         boolean isReusable = phase == Phase.SENT && response.keepsConnection();
-        byte[] whole =
-                !hasBody || (length >= 0 && !FORWARDED_BUFFER_BYTES.isExceededBy(length)) ? body.readAllBytes() : null;
-        ServerResponse out = begin(response);
-        if (whole != null && whole.length == 0) {
-            out.send();
-        } else if (whole != null) {
-            out.send(whole);
+        long length = response.contentLength();
+        if (exchange.isHead() || !response.hasBody() || length == 0) {
+            begin(response).send();
+        } else if (length > 0 && !FORWARDED_BUFFER_BYTES.isExceededBy(length)) {
+            ByteArrayOutputStream body = new ByteArrayOutputStream((int) length);
+            response.readBody(connection.in(), body);
+            begin(response).send(body.toByteArray());
         } else {
-            copy(body, out, lease.connection(), kind == RouteKind.STREAM && response.status() == 200);
+            copy(response, begin(response), connection);
         }
         if (isReusable) {
             lease.recycle();
         }
     }
 
-    private ServerResponse begin(MemberResponse response) {
+    private ServerResponse begin(Response response) throws IOException {
+        long length = response.contentLength();
         ServerResponse out = exchange.response().status(Status.create(response.status()));
-        for (Header header : response.headers()) {
-            if (header.headerName().equals(HeaderNames.VARY)) {
-                out.headers().add(header);
-            } else if (ForwardedHeaders.isPassedOn(header.headerName())) {
-                out.header(header);
+        response.headers().forEach((spelling, value) -> {
+            HeaderName name = HeaderNames.create(spelling);
+            if (name.equals(HeaderNames.VARY)) {
+                out.headers().add(name, value);
+            } else if (ForwardedHeaders.isPassedOn(name)) {
+                out.header(name, value);
             }
+        });
+        if (length >= 0) {
+            out.contentLength(length);
         }
-        response.headers().contentLength().ifPresent(out::contentLength);
-        if (phase == Phase.SENT && response.length() < 0 && !response.keepsConnection()) {
+        if (phase == Phase.SENT && response.isChunked() && !response.keepsConnection()) {
             exchange.client().begin(); // a stream of events, which may be silent for long
         }
         if (exchange.client().hasBegun()) {
@@ -277,12 +280,13 @@ final class ForwardedRequest {
         return out;
     }
 
-    private void copy(InputStream body, ServerResponse out, MemberConnection connection, boolean isLiveQuery)
-            throws IOException {
-        ResponseRelay relay = new ResponseRelay(out);
+    private void copy(Response response, ServerResponse out, MemberConnection connection) throws IOException {
+        ResponseRelay relay = new ResponseRelay(out, () -> endStreamIfStopping(connection));
         try {
-            relay.copy(body, () -> endStreamIfStopping(connection));
+            response.readBody(connection.in(), relay);
+            relay.finish();
         } catch (IOException e) {
+            boolean isLiveQuery = kind == RouteKind.STREAM && response.status() == 200;
             if (!isLiveQuery) {
                 throw e;
             }

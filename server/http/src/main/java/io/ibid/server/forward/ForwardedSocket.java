@@ -6,9 +6,9 @@ import io.helidon.common.buffers.BufferData;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
-import io.helidon.websocket.WsOpCode;
 import io.helidon.websocket.WsSession;
 import io.ibid.peer.platform.Watchdog;
+import io.ibid.peer.transport.http.WebSocketFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -48,17 +48,17 @@ final class ForwardedSocket implements WsListener {
 
     private void copyTo(WsSession device, Thread reading) {
         try {
-            byte[] farewell = copyUntilClose(device);
+            byte[] closePayload = copyUntilClose(device);
             // Send a close frame, because the JDK's client can miss the end of a connection without one. A device that
             // does not read must not block this.
             try (Watchdog timeout = new Watchdog(MEMBER_TIMEOUT_MS, reading::interrupt)) {
                 device.close(
-                        farewell.length < 2
+                        closePayload.length < 2
                                 ? WsCloseCodes.GOING_AWAY
-                                : ByteBuffer.wrap(farewell).getChar(),
-                        farewell.length < 2
+                                : ByteBuffer.wrap(closePayload).getChar(),
+                        closePayload.length < 2
                                 ? ""
-                                : new String(farewell, 2, farewell.length - 2, StandardCharsets.UTF_8));
+                                : new String(closePayload, 2, closePayload.length - 2, StandardCharsets.UTF_8));
             }
         } catch (CloseConnectionException | UncheckedIOException deviceLeft) {
             LOG.debug("A forwarded device has disconnected: {}", deviceLeft.getMessage());
@@ -75,11 +75,11 @@ final class ForwardedSocket implements WsListener {
     private byte[] copyUntilClose(WsSession device) {
         try {
             while (true) {
-                Tunnel.Frame frame = tunnel.receive();
-                if (frame.kind() == WsOpCode.CLOSE) {
+                WebSocketFrame frame = tunnel.receive();
+                if (frame.opcode() == WebSocketFrame.CLOSE) {
                     return frame.payload();
                 }
-                device.send(BufferData.create(frame.payload()), frame.isLast());
+                device.send(BufferData.create(frame.payload()), frame.isFinal());
             }
         } catch (IOException e) {
             LOG.debug("The connection of a forwarded device to its leader has ended: {}", e.getMessage());
@@ -89,17 +89,17 @@ final class ForwardedSocket implements WsListener {
 
     @Override
     public void onMessage(WsSession device, BufferData data, boolean last) {
-        send(device, WsOpCode.BINARY, data.readBytes(), last);
+        send(device, WebSocketFrame.BINARY, data.readBytes(), last);
     }
 
     @Override
     public void onMessage(WsSession device, String text, boolean last) {
-        send(device, WsOpCode.TEXT, text.getBytes(StandardCharsets.UTF_8), last);
+        send(device, WebSocketFrame.TEXT, text.getBytes(StandardCharsets.UTF_8), last);
     }
 
-    private void send(WsSession device, WsOpCode kind, byte[] payload, boolean last) {
+    private void send(WsSession device, int opcode, byte[] payload, boolean last) {
         try {
-            tunnel.send(kind, payload, last);
+            tunnel.send(opcode, payload, last);
         } catch (IOException leaderLost) {
             device.terminate();
         }

@@ -2,21 +2,21 @@ package io.ibid.server.forward;
 
 import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 
-import io.helidon.common.buffers.DataReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.server.http.BlockInputStream;
 import io.ibid.server.tls.ClusterTls;
+import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,8 +36,14 @@ final class MemberConnection implements AutoCloseable {
 
     private final String address;
     private final SocketChannel channel;
-    private final DataReader reader = DataReader.create(this::receive);
-    private final byte[] received = new byte[TLS_RECORD_BYTES];
+    private final InputStream in = new BufferedInputStream(
+            new BlockInputStream() {
+                @Override
+                public int read(byte[] bytes, int offset, int length) throws IOException {
+                    return receive(bytes, offset, length);
+                }
+            },
+            TLS_RECORD_BYTES);
     private @Nullable SSLSocket socket;
     private Runnable onSilence = () -> {};
 
@@ -79,9 +85,9 @@ final class MemberConnection implements AutoCloseable {
         return new Watchdog(MEMBER_TIMEOUT_MS, () -> abort("no response within " + MEMBER_TIMEOUT_MS.value() + " ms"));
     }
 
-    /** Its methods throw {@link UncheckedIOException}, also at the end of the stream. */
-    DataReader reader() {
-        return reader;
+    /** Returns the bytes from the other server. Every response is framed, so the end of the stream is an exception. */
+    InputStream in() {
+        return in;
     }
 
     /**
@@ -97,23 +103,23 @@ final class MemberConnection implements AutoCloseable {
         onSilence = task;
     }
 
-    private byte[] receive() {
+    private int receive(byte[] bytes, int offset, int length) throws IOException {
         waiting.incrementAndGet();
         try {
             while (true) {
                 try {
-                    int count = socket().getInputStream().read(received);
+                    int count = socket().getInputStream().read(bytes, offset, length);
                     if (count < 0) {
                         throw new EOFException("the connection was closed");
                     }
                     lastHeardNs = System.nanoTime();
-                    return Arrays.copyOf(received, count);
+                    return count;
                 } catch (SocketTimeoutException silent) {
                     onSilence.run();
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(explained(e));
+            throw explained(e);
         } finally {
             waiting.decrementAndGet();
         }

@@ -10,37 +10,40 @@ import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.TimedOutput;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Copies the body of a leader's response to the client as it arrives. Confined to the connection's thread. */
-final class ResponseRelay {
-    private static final int PIECE_BYTES = 16 << 10;
+final class ResponseRelay extends OutputStream {
     private static final int END_OF_EVENT = '\n' << 8 | '\n';
 
     private final OutputStream out;
+    private final Runnable afterEachPiece;
     private int lastTwoBytes = END_OF_EVENT;
 
-    ResponseRelay(ServerResponse response) {
+    /** @param afterEachPiece may throw, to end the copy */
+    ResponseRelay(ServerResponse response, Runnable afterEachPiece) {
         this.out = new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS);
+        this.afterEachPiece = afterEachPiece;
     }
 
-    /**
-     * Copies the body. The output is closed only after a complete body, since closing it sends the last chunk.
-     *
-     * @param betweenPieces may throw, to end the copy
-     */
-    void copy(InputStream body, Runnable betweenPieces) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
-        for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
-            out.write(piece, 0, count);
-            out.flush();
-            for (int i = Math.max(0, count - 2); i < count; i++) {
-                lastTwoBytes = (lastTwoBytes << 8 | (piece[i] & 0xff)) & 0xffff;
-            }
-            betweenPieces.run();
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] piece, int offset, int length) throws IOException {
+        out.write(piece, offset, length);
+        out.flush();
+        for (int i = Math.max(0, length - 2); i < length; i++) {
+            lastTwoBytes = (lastTwoBytes << 8 | (piece[offset + i] & 0xff)) & 0xffff;
         }
+        afterEachPiece.run();
+    }
+
+    /** Sends the last chunk, which tells the client that the body is complete. */
+    void finish() throws IOException {
         out.close();
     }
 

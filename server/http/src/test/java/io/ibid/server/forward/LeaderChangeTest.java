@@ -24,6 +24,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.http.Response;
 import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -43,6 +44,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.math.BigInteger;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -207,7 +209,7 @@ class LeaderChangeTest {
                     .add("Host", "a")
                     .add("Ibid-Client", "server")
                     .bytes());
-            MemberResponse.read(connection.reader()).body(connection.reader()).readAllBytes();
+            Response.read(connection.in()).readBody(connection.in(), OutputStream.nullOutputStream());
             assertThat(connection.isStale()).isFalse();
             leader.link.cut();
             Wait.until("the end of the connection", connection::isStale);

@@ -7,9 +7,8 @@ import io.ibid.runtime.link.ConnectionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status and headers of an HTTP response (RFC 9112).
  *
- * @param headers by their names in lower case; repeated ones are joined by commas
+ * @param headers a map that ignores the case of names; the values of a repeated header are joined by commas
  */
 public record Response(boolean isHttp11, int status, Map<String, String> headers) {
-    static final int SWITCHING_PROTOCOLS = 101;
+    public static final int SWITCHING_PROTOCOLS = 101;
 
     /**
      * For the status line and headers together with those of interim responses; for the trailers; and for the line
@@ -30,19 +29,30 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
     static final int HEAD_BYTES = 64 << 10;
 
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.([01]) ([1-9][0-9]{2})( .*)?", Pattern.DOTALL);
+    private static final Pattern CONTENT_LENGTH = Pattern.compile("[0-9]{1,18}");
+    private static final Pattern CHUNK_LENGTH = Pattern.compile("0{0,16}\\p{XDigit}{1,15}");
 
     /** Reads up to the body, and skips interim responses. */
-    static Response read(InputStream in) throws IOException {
+    public static Response read(InputStream in) throws IOException {
         Lines lines = new Lines(in);
         Response response;
         do {
-            Matcher first = STATUS_LINE.matcher(lines.next());
-            if (!first.matches()) {
-                throw malformed("its status line is invalid");
-            }
-            response = new Response(first.group(1).equals("1"), Integer.parseInt(first.group(2)), lines.headers());
+            response = read(lines);
         } while (response.status < 200 && response.status != SWITCHING_PROTOCOLS);
         return response;
+    }
+
+    /** Reads the next response up to its body, also if it is an interim one such as 100 Continue. */
+    public static Response readInterimOrFinal(InputStream in) throws IOException {
+        return read(new Lines(in));
+    }
+
+    private static Response read(Lines lines) throws IOException {
+        Matcher first = STATUS_LINE.matcher(lines.next());
+        if (!first.matches()) {
+            throw malformed("its status line is invalid");
+        }
+        return new Response(first.group(1).equals("1"), Integer.parseInt(first.group(2)), lines.headers());
     }
 
     /** Empty if the header is absent. */
@@ -54,11 +64,24 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
         return Stream.of(header(name).split(",")).map(String::strip).anyMatch(token::equalsIgnoreCase);
     }
 
-    boolean keepsConnection() {
-        return isHttp11 && !lists("connection", "close") && (isChunked() || headers.containsKey("content-length"));
+    /** Returns whether the connection can carry another request after this response's body. */
+    public boolean keepsConnection() {
+        return isHttp11
+                && !lists("connection", "close")
+                && (!hasBody() || isChunked() || headers.containsKey("content-length"));
     }
 
-    private boolean isChunked() {
+    /** Returns the header Content-Length, or -1 if it is absent or the body is chunked. */
+    public long contentLength() throws IOException {
+        return isChunked() || !headers.containsKey("content-length") ? -1 : length(header("content-length"), 10);
+    }
+
+    /** Returns whether the status allows a body. The response to a HEAD request has none either way. */
+    public boolean hasBody() {
+        return status >= 200 && status != 204 && status != 304;
+    }
+
+    public boolean isChunked() {
         return lists("transfer-encoding", "chunked");
     }
 
@@ -76,14 +99,14 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
     }
 
     /** @param body throws when it has had enough */
-    void readBody(InputStream in, OutputStream body) throws IOException {
-        if (status < 200 || status == 204 || status == 304) {
+    public void readBody(InputStream in, OutputStream body) throws IOException {
+        if (!hasBody()) {
             return;
         }
         if (isChunked()) {
             readChunks(in, body);
         } else if (headers.containsKey("content-length")) {
-            copy(in, length(header("content-length"), 10), body);
+            copy(in, contentLength(), body);
         } else {
             in.transferTo(body);
         }
@@ -106,14 +129,14 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
 
     private static long length(String text, int radix) throws IOException {
         String digits = text.strip();
-        if (!digits.matches(radix == 16 ? "0{0,16}\\p{XDigit}{1,15}" : "[0-9]{1,18}")) {
+        if (!(radix == 16 ? CHUNK_LENGTH : CONTENT_LENGTH).matcher(digits).matches()) {
             throw malformed("a length is invalid");
         }
         return Long.parseLong(digits, radix);
     }
 
     private static void copy(InputStream in, long length, OutputStream body) throws IOException {
-        byte[] buffer = new byte[(int) Math.min(length, 8 << 10)];
+        byte[] buffer = new byte[(int) Math.min(length, 16 << 10)];
         for (long left = length; left > 0; ) {
             int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
             if (read < 0) {
@@ -167,14 +190,11 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
 
         /** Ignores the continuation of a folded header, since none of those that we read is long. */
         Map<String, String> headers() throws IOException {
-            Map<String, String> headers = new HashMap<>();
+            Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             for (String line = next(); !line.isEmpty(); line = next()) {
                 String[] parts = line.split(":", 2);
                 if (parts.length == 2) {
-                    headers.merge(
-                            parts[0].toLowerCase(Locale.ROOT),
-                            parts[1].strip(),
-                            (a, b) -> a.equals(b) ? a : a + "," + b);
+                    headers.merge(parts[0], parts[1].strip(), (a, b) -> a.equals(b) ? a : a + "," + b);
                 }
             }
             return headers;

@@ -1,6 +1,9 @@
 package io.ibid.peer.transport.http;
 
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+import static io.ibid.peer.transport.http.WebSocketFrame.BINARY;
+import static io.ibid.peer.transport.http.WebSocketFrame.CONTINUATION;
+import static io.ibid.peer.transport.http.WebSocketFrame.PONG;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
@@ -10,7 +13,6 @@ import io.ibid.runtime.link.ConnectionException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -29,21 +31,7 @@ import org.slf4j.Logger;
  * any closes.
  */
 public final class WebSocket {
-    static final int FINAL = 0x80;
-    static final int CONTINUATION = 0;
-    static final int TEXT = 1;
-    static final int BINARY = 2;
-    static final int CLOSE = 8;
-    static final int PING = 9;
-    static final int PONG = 10;
-
-    static final int MASKED = 0x80;
-    static final int LENGTH_IN_2_BYTES = 126;
-    static final int LENGTH_IN_8_BYTES = 127;
-
     private static final Logger log = Logs.of(WebSocket.class);
-    private static final int MASK_BYTES = 4;
-    private static final short NORMAL_CLOSURE = 1000;
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -111,46 +99,24 @@ public final class WebSocket {
         long bytes = 0;
         for (int i = 0; i < fragments.size(); i++) {
             bytes += sendFrame(
-                    (i == 0 ? BINARY : CONTINUATION) | (i == fragments.size() - 1 ? FINAL : 0), fragments.get(i));
+                    new WebSocketFrame(i == 0 ? BINARY : CONTINUATION, i == fragments.size() - 1, fragments.get(i)));
         }
         return bytes;
     }
 
     public void sendClose() throws IOException {
-        sendFrame(FINAL | CLOSE, ByteBuffer.allocate(2).putShort(NORMAL_CLOSURE).array());
+        sendFrame(WebSocketFrame.normalClose());
     }
 
-    /** Without the mask, which only a client sends. */
-    public static int headerBytes(int payloadBytes) {
-        return payloadBytes < LENGTH_IN_2_BYTES ? 2 : payloadBytes <= 0xffff ? 4 : 10;
-    }
-
-    private int sendFrame(int firstByte, byte[] payload) throws IOException {
-        byte[] frame = frame(firstByte, payload);
+    private int sendFrame(WebSocketFrame frame) throws IOException {
+        byte[] bytes = frame.encode(RANDOM.nextInt());
         writing.lock();
         try {
-            connection.out().write(frame);
+            connection.out().write(bytes);
         } finally {
             writing.unlock();
         }
-        return frame.length;
-    }
-
-    private static byte[] frame(int firstByte, byte[] payload) {
-        int headerBytes = headerBytes(payload.length);
-        int start = headerBytes + MASK_BYTES;
-        ByteBuffer header = ByteBuffer.allocate(start + payload.length).put((byte) firstByte);
-        switch (headerBytes) {
-            case 2 -> header.put((byte) (MASKED | payload.length));
-            case 4 -> header.put((byte) (MASKED | LENGTH_IN_2_BYTES)).putShort((short) payload.length);
-            default -> header.put((byte) (MASKED | LENGTH_IN_8_BYTES)).putLong(payload.length);
-        }
-        byte[] mask = randomBytes(MASK_BYTES);
-        byte[] frame = header.put(mask).array();
-        for (int i = 0; i < payload.length; i++) {
-            frame[start + i] = (byte) (payload[i] ^ mask[i % MASK_BYTES]);
-        }
-        return frame;
+        return bytes.length;
     }
 
     /**
@@ -166,7 +132,7 @@ public final class WebSocket {
     private void answerPing() {
         writing.lock();
         try {
-            sendFrame(FINAL | PONG, Objects.requireNonNull(unansweredPing.getAndSet(null)));
+            sendFrame(new WebSocketFrame(PONG, true, Objects.requireNonNull(unansweredPing.getAndSet(null))));
         } catch (IOException broken) { // the reader reports it
             log.debug("cannot answer a WebSocket ping: {}", broken.toString());
         } finally {

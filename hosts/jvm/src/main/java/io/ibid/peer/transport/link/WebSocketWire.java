@@ -6,6 +6,7 @@ import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.http.WebSocket;
+import io.ibid.peer.transport.http.WebSocketFrame;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.runtime.link.ConnectionException;
@@ -94,7 +95,7 @@ public final class WebSocketWire implements Wire {
 
     @Override
     public long bytesOf(byte[] frame) {
-        return (long) frame.length + WebSocket.headerBytes(frame.length);
+        return (long) frame.length + WebSocketFrame.headerBytes(frame.length);
     }
 
     @Override
