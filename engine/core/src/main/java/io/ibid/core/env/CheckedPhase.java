@@ -11,6 +11,16 @@ public interface CheckedPhase<P extends CheckedPhase<P>> {
 
     boolean canBecome(P next);
 
+    /** Returns the name for logs. A phase that is a record is named like a constant of an enum, without its data. */
+    default String name() {
+        StringBuilder name = new StringBuilder();
+        for (char letter : getClass().getSimpleName().toCharArray()) {
+            name.append(Character.isUpperCase(letter) && name.length() > 0 ? "_" : "")
+                    .append(Character.toUpperCase(letter));
+        }
+        return name.toString();
+    }
+
     /**
      * Whether the machine changes its phase with every change that syncs. Such transitions are logged at TRACE, because
      * DEBUG goes to the log files.
@@ -27,12 +37,12 @@ public interface CheckedPhase<P extends CheckedPhase<P>> {
      */
     default P transitionTo(P next, Object owner) {
         if (!canBecome(next)) {
-            throw new AssertionError("illegal transition from " + this + " to " + next + ": " + owner);
+            throw new AssertionError("illegal transition from " + name() + " to " + next.name() + ": " + owner);
         }
         if (isOnHotPath()) {
-            LOG.trace("{} -> {}", owner, next);
+            LOG.trace("{} -> {}", owner, next.name());
         } else {
-            LOG.debug("{} -> {}", owner, next);
+            LOG.debug("{} -> {}", owner, next.name());
         }
         return next;
     }

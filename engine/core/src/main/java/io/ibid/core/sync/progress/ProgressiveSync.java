@@ -20,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProgressiveSync {
 
-    private enum Phase implements CheckedPhase<Phase> {
-        INACTIVE,
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        record Inactive() implements Phase {}
+
         /** A part of the backfill is visible, and its sender is connected. */
-        RECEIVING,
-        /** The sender has disconnected, perhaps for good. A timeout runs. */
-        AWAITING_SENDER;
+        record Receiving(StoreId sender) implements Phase {}
+
+        /** The sender has disconnected, perhaps for good. */
+        record AwaitingSender(StoreId sender, Timers.Timer timeout) implements Phase {}
+
+        default @Nullable StoreId sender() {
+            return null;
+        }
 
         @Override
-        public boolean canBecome(Phase next) {
-            return this == INACTIVE ? next == RECEIVING : next != this;
+        default boolean canBecome(Phase next) {
+            return !(this instanceof Inactive) || next instanceof Receiving;
         }
     }
 
@@ -38,13 +44,7 @@ public final class ProgressiveSync {
     private final Runnable onEnd;
     private final SortedSet<QueryKey> queries = new TreeSet<>();
 
-    private Phase phase = Phase.INACTIVE;
-
-    /** Null exactly in {@link Phase#INACTIVE}. */
-    private @Nullable StoreId sender;
-
-    /** Runs in {@link Phase#AWAITING_SENDER}. */
-    private Timers.Timer timeout = () -> {};
+    private Phase phase = new Phase.Inactive();
 
     /**
      * @param storage defers its merges meanwhile, or it would rewrite the earlier batches again and again
@@ -66,61 +66,61 @@ public final class ProgressiveSync {
 
     /** Whether no other sender's backfill is progressive. */
     public boolean isAvailableTo(StoreId from) {
-        return phase == Phase.INACTIVE || from.equals(sender);
+        return phase instanceof Phase.Inactive || from.equals(phase.sender());
     }
 
     /** Called before each batch of these queries becomes visible. */
     public void start(StoreId from, Collection<QueryKey> backfilled) {
-        sender = from;
         queries.addAll(backfilled);
-        onConnected(from);
+        if (!phase.equals(new Phase.Receiving(from))) {
+            transitionTo(new Phase.Receiving(from));
+        }
     }
 
     public void onConnected(StoreId from) {
-        if (from.equals(sender) && phase != Phase.RECEIVING) {
-            transitionTo(Phase.RECEIVING);
+        if (from.equals(phase.sender()) && phase instanceof Phase.AwaitingSender) {
+            transitionTo(new Phase.Receiving(from));
         }
     }
 
     public void onDisconnected(StoreId from) {
-        if (from.equals(sender) && phase == Phase.RECEIVING) {
-            transitionTo(Phase.AWAITING_SENDER);
-            timeout = timers.after(SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.startTimer(), () -> {
+        if (from.equals(phase.sender()) && phase instanceof Phase.Receiving) {
+            Timers.Timer timeout = timers.after(SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.startTimer(), () -> {
                 SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.expired();
                 end(from);
             });
+            transitionTo(new Phase.AwaitingSender(from, timeout));
         }
     }
 
     /** The sender was restored. Its new store will send the queries again, so the wait continues for that one. */
     public void onReplaced(StoreId former, StoreId successor) {
-        if (former.equals(sender)) {
-            onDisconnected(former);
-            sender = successor;
+        onDisconnected(former);
+        if (phase instanceof Phase.AwaitingSender(StoreId sender, Timers.Timer timeout) && sender.equals(former)) {
+            phase = phase.transitionTo(new Phase.AwaitingSender(successor, timeout), this);
         }
     }
 
     /** The backfill is complete or cancelled, or its sender has stayed away. */
     public void end(StoreId from) {
-        if (from.equals(sender)) {
-            transitionTo(Phase.INACTIVE);
-            sender = null;
+        if (from.equals(phase.sender())) {
+            transitionTo(new Phase.Inactive());
             queries.clear();
             onEnd.run();
         }
     }
 
     private void transitionTo(Phase next) {
-        if (phase == Phase.AWAITING_SENDER) {
-            timeout.cancel();
+        if (phase instanceof Phase.AwaitingSender awaiting) {
+            awaiting.timeout().cancel();
         }
         phase = phase.transitionTo(next, this);
-        storage.deferMerges(phase != Phase.INACTIVE);
+        storage.deferMerges(!(phase instanceof Phase.Inactive));
     }
 
     /** A copy of the queries that are partly visible through this sender's backfill. */
     public SortedSet<QueryKey> queriesFrom(StoreId from) {
-        return from.equals(sender) ? new TreeSet<>(queries) : new TreeSet<>();
+        return from.equals(phase.sender()) ? new TreeSet<>(queries) : new TreeSet<>();
     }
 
     /** Whether what the query selects may be out of causal order, even if another sender has completed it. */
@@ -136,6 +136,6 @@ public final class ProgressiveSync {
 
     @Override
     public String toString() {
-        return "progressive sync " + phase + " sender=" + sender + " queries=" + queries.size();
+        return "progressive sync " + phase.name() + " sender=" + phase.sender() + " queries=" + queries.size();
     }
 }

@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two
@@ -37,23 +36,28 @@ final class HeldResponder {
      */
     private static final int HELD_PER_CANDIDATE = 6;
 
-    private enum Phase implements CheckedPhase<Phase> {
-        IDLE,
-        /** See {@link ReceiveContext#barrier}. */
-        AWAITING_BARRIER,
-        /** Staged changes are being written to the scratch storage. */
-        AWAITING_FLUSH,
-        SCANNING,
-        /** We have sent LIST_PLEASE. */
-        AWAITING_LIST;
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        record Idle() implements Phase {}
+
+        /** An ASK or a LIST waits for {@link ReceiveContext#barrier}. */
+        record AwaitingBarrier() implements Phase {}
+
+        /** The request waits until the staged changes are written to the scratch storage. */
+        record AwaitingFlush(Message.Held request) implements Phase {}
+
+        record Scanning() implements Phase {}
+
+        /** We have responded to this ASK with LIST_PLEASE. */
+        record AwaitingList(Message.Held ask) implements Phase {}
 
         @Override
-        public boolean canBecome(Phase next) {
-            return switch (this) {
-                case IDLE, AWAITING_LIST -> next == AWAITING_BARRIER;
-                case AWAITING_BARRIER -> next == AWAITING_FLUSH;
-                case AWAITING_FLUSH -> next == SCANNING;
-                case SCANNING -> next == IDLE || next == AWAITING_LIST;
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case AwaitingBarrier barrier -> this instanceof Idle || this instanceof AwaitingList;
+                case AwaitingFlush flush -> this instanceof AwaitingBarrier;
+                case Scanning scanning -> this instanceof AwaitingFlush;
+                case AwaitingList list -> this instanceof Scanning;
+                case Idle idle -> this instanceof Scanning;
             };
         }
     }
@@ -64,10 +68,7 @@ final class HeldResponder {
     private final ReusableSegments reusable;
     private final SessionKey key;
 
-    private Phase phase = Phase.IDLE;
-
-    /** The latest ASK or LIST; null exactly in {@link Phase#IDLE}. */
-    private Message.@Nullable Held request;
+    private Phase phase = new Phase.Idle();
 
     HeldResponder(
             ReceiveContext context,
@@ -84,7 +85,7 @@ final class HeldResponder {
 
     /** Whether a request is open. No CUT is legal meanwhile. */
     boolean isBusy() {
-        return phase != Phase.IDLE;
+        return !(phase instanceof Phase.Idle);
     }
 
     void on(Message.Held next) {
@@ -95,30 +96,30 @@ final class HeldResponder {
         } else if (isBusy()) {
             throw new ProtocolException("HELD before the previous request was answered");
         }
-        request = next;
-        phase = phase.transitionTo(Phase.AWAITING_BARRIER, this);
+
+        phase = phase.transitionTo(new Phase.AwaitingBarrier(), this);
         context.barrier(() -> {
-            phase = phase.transitionTo(Phase.AWAITING_FLUSH, this);
+            phase = phase.transitionTo(new Phase.AwaitingFlush(next), this);
             scanIfReady();
         });
     }
 
     private boolean expectsList(String collection, int candidates) {
-        return phase == Phase.AWAITING_LIST
-                && new Message.Held(collection, new HeldStep.Ask(candidates)).equals(request);
+        return phase instanceof Phase.AwaitingList(Message.Held ask)
+                && new Message.Held(collection, new HeldStep.Ask(candidates)).equals(ask);
     }
 
     /** Starts the scan for an open request once all staged changes can be read. */
     void scanIfReady() {
-        if (phase != Phase.AWAITING_FLUSH) {
+        if (!(phase instanceof Phase.AwaitingFlush(Message.Held open))) {
             return;
         }
         List<Segment> staged = lanes.sealAll();
         if (!Segment.areFlushed(staged)) {
             return;
         }
-        phase = phase.transitionTo(Phase.SCANNING, this);
-        Message.Held open = Objects.requireNonNull(request);
+        phase = phase.transitionTo(new Phase.Scanning(), this);
+
         String collection = open.collection();
         Published snapshot = context.published();
         HeldDocuments held = new HeldDocuments(
@@ -131,15 +132,14 @@ final class HeldResponder {
                 reusable.isOffered());
         context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
             boolean needsList = response instanceof HeldStep.ListRequest;
-            phase = phase.transitionTo(needsList ? Phase.AWAITING_LIST : Phase.IDLE, this);
-            request = needsList ? open : null;
+            phase = phase.transitionTo(needsList ? new Phase.AwaitingList(open) : new Phase.Idle(), this);
             context.session().send(new Message.Held(collection, response));
         });
     }
 
     @Override
     public String toString() {
-        return "held=" + phase + (request == null ? "" : " collection=" + request.collection());
+        return "held=" + phase.name();
     }
 
     /**

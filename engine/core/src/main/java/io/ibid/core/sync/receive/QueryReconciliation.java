@@ -399,7 +399,6 @@ final class QueryReconciliation {
 
     @Override
     public String toString() {
-        return "reconciliation of query " + query + " " + purpose + " "
-                + phase.getClass().getSimpleName() + " rounds=" + rounds;
+        return "reconciliation of query " + query + " " + purpose + " " + phase.name() + " rounds=" + rounds;
     }
 }

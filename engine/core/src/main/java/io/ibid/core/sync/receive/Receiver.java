@@ -34,36 +34,44 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Receiver {
 
-    private enum Phase implements CheckedPhase<Phase> {
-        NEW,
-        /** Workers look for the evictions since the resume token, and hash what an earlier session has staged. */
-        PREPARING,
-        /** SUBS and RESUME are sent. The sender may still reject the token with RESET. */
-        AWAITING_RESUME_OK,
-        /** The live lane is open. */
-        STREAMING,
-        CLOSED;
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        /** The resume token is not loaded yet. */
+        record Loading() implements Phase {}
 
-        @Override
-        public boolean canBecome(Phase next) {
-            return switch (this) {
-                case NEW -> next == PREPARING || next == CLOSED;
-                case PREPARING -> next == AWAITING_RESUME_OK || next == CLOSED;
-                case AWAITING_RESUME_OK -> next == STREAMING || next == CLOSED;
-                case STREAMING -> next == CLOSED;
-                case CLOSED -> false;
-            };
+        /** Workers look for the evictions since the resume token, and hash what an earlier session has staged. */
+        record Preparing(Start start) implements Phase {}
+
+        /** SUBS and RESUME are sent. The sender may still reject the token with RESET. */
+        record AwaitingResumeOk(Start start) implements Phase {}
+
+        /** The live lane is open. */
+        record Streaming(Start start) implements Phase {}
+
+        record Closed() implements Phase {}
+
+        /** Returns null before the token is loaded, and after the end. */
+        default @Nullable Start start() {
+            return null;
         }
 
-        boolean isAfterResume() {
-            return this == AWAITING_RESUME_OK || this == STREAMING;
+        default boolean isAfterResume() {
+            return this instanceof AwaitingResumeOk || this instanceof Streaming;
+        }
+
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Loading first -> false;
+                case Preparing preparing -> this instanceof Loading;
+                case AwaitingResumeOk awaiting -> this instanceof Preparing;
+                case Streaming streaming -> this instanceof AwaitingResumeOk;
+                case Closed closed -> !(this instanceof Closed);
+            };
         }
     }
 
     /** How the session begins, which decides whether RESUME accounts for our evictions. */
     private enum Start {
-        /** The token is not loaded yet. */
-        UNKNOWN,
         WITHOUT_TOKEN,
         WITH_TOKEN,
         /** There were more evictions since the token than a session names. */
@@ -91,13 +99,10 @@ public final class Receiver {
     private final ReceiveReconciliation reconciliation;
     private final AntiEntropy antiEntropy;
 
-    private Phase phase = Phase.NEW;
-    private Start start = Start.UNKNOWN;
+    private Phase phase = new Phase.Loading();
 
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
-    /** Whether the sender may still reuse staged changes after the ACK of its last CUT. */
-    private boolean cutLeavesBackfillOpen;
 
     public Receiver(
             SyncHost host,
@@ -118,7 +123,7 @@ public final class Receiver {
         offers = new CheckpointOffers(host.config(), queries);
         reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside);
-        unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
+        unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer);
         saver = new StagingSaver(context, unit, this::shareStaged);
         held = new HeldResponder(context, lanes, queries, reusable, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
@@ -136,7 +141,7 @@ public final class Receiver {
 
     /** Loads the resume token and the evictions since then, and sends SUBS and RESUME. */
     public void start() {
-        phase = phase.transitionTo(Phase.PREPARING, this);
+
         context.registry().sessionStarted(context.sender(), context.session());
         if (saver.isEnabled()) {
             context.registry().interrupted().discardFormerStores(context.remote());
@@ -152,10 +157,11 @@ public final class Receiver {
     private void prepareResume() {
         Published snapshot = context.published();
         ResumeToken token = tokens.load(snapshot);
-        start = tokens.hasPosition() ? Start.WITH_TOKEN : Start.WITHOUT_TOKEN;
+        Start start = tokens.hasPosition() ? Start.WITH_TOKEN : Start.WITHOUT_TOKEN;
+        phase = phase.transitionTo(new Phase.Preparing(start), this);
         readEvictions(
                 snapshot, token == null ? EvictionPosition.after(snapshot.commitId()) : token.unreported(), evicted -> {
-                    Runnable offer = () -> offerStaged(() -> resume(evicted));
+                    Runnable offer = () -> offerStaged(() -> resume(start, evicted));
                     context.registry().afterFlush(context.sender(), context.session(), offer);
                 });
     }
@@ -184,7 +190,7 @@ public final class Receiver {
      * token our RESUME names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
-        if (start == Start.UNKNOWN || start == Start.WITHOUT_TOKEN) {
+        if (phase instanceof Phase.Loading || phase.start() == Start.WITHOUT_TOKEN) {
             readEvictions(context.published(), EvictionPosition.after(0), evicted -> {
                 // With more, our sender has not resumed the lane, or the next session reconciles.
                 if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
@@ -202,8 +208,8 @@ public final class Receiver {
      * cannot see those that the remote peer has only staged, and our sender has resumed a lane that may contain some.
      */
     public boolean mustReconcileAgain() {
-        return phase != Phase.PREPARING
-                && start != Start.WITH_TOKEN
+        return phase.isAfterResume()
+                && phase.start() != Start.WITH_TOKEN
                 && context.session().hasResumedDespiteEvictions();
     }
 
@@ -212,14 +218,12 @@ public final class Receiver {
      * may.
      */
     public boolean mayResumeWithoutToken(Published snapshot) {
-        return switch (start) {
-            case TOKEN_DROPPED -> true;
-            case WITHOUT_TOKEN -> tokens.current() == null; // a progressive backfill has a token without a position
-            case UNKNOWN, WITH_TOKEN ->
-                phase == Phase.PREPARING
-                        && SyncThreshold.RESUME_EVICTIONS.isExceededBy(
-                                snapshot.image().evictions());
-        };
+        if (phase.start() == Start.WITHOUT_TOKEN) {
+            return tokens.current() == null; // a progressive backfill has a token without a position
+        }
+        return phase.isAfterResume()
+                ? phase.start() == Start.TOKEN_DROPPED
+                : SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions());
     }
 
     /** Closes the snapshot. */
@@ -234,24 +238,19 @@ public final class Receiver {
                 });
     }
 
-    private void resume(List<EvictionPosition> evicted) {
-        phase = phase.transitionTo(Phase.AWAITING_RESUME_OK, this);
+    private void resume(Start start, List<EvictionPosition> evicted) {
+        boolean dropsToken = SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size());
+        phase = phase.transitionTo(new Phase.AwaitingResumeOk(dropsToken ? Start.TOKEN_DROPPED : start), this);
         SortedSet<QueryKey> wanted = queries.keys(context.wanted());
         tokens.restrictTo(wanted);
-        if (SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
-            start = Start.TOKEN_DROPPED;
+        if (dropsToken) {
             tokens.invalidate(List.of());
             reconciliation.offerSurplusOf(List.of());
         }
         progressive.onTokenChanged();
         ResumeToken token = tokens.current();
         queries.update(context.wanted(), token).forEach(context.session()::send);
-        // Backfills end in any order, so queries that must complete together can only resume together.
-        offers.select(
-                takeInterruptedLanes(),
-                token,
-                !evicted.isEmpty(),
-                backfill -> backfill.containsAll(tokens.incomplete(wanted)) || !tokens.repeatsCompleteQuery(wanted));
+        offers.select(takeInterruptedLanes(), token, !evicted.isEmpty(), backfill -> mayResume(backfill, wanted));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();
@@ -259,6 +258,14 @@ public final class Receiver {
             antiEntropy.scheduleNow();
         }
         context.refreshStatus();
+    }
+
+    private boolean mayResume(SortedSet<QueryKey> backfill, SortedSet<QueryKey> wanted) {
+        if (!tokens.repeatsCompleteQuery(wanted)) {
+            return true; // all incomplete queries are new, so they may complete in any order
+        }
+        // No query may overtake one that was complete before, so they all resume on one lane or not at all.
+        return backfill.containsAll(tokens.incomplete(wanted));
     }
 
     private List<InterruptedLane> takeInterruptedLanes() {
@@ -313,7 +320,7 @@ public final class Receiver {
     // ---- messages of the sender
 
     public void on(Message.Reset reset) {
-        if (phase != Phase.AWAITING_RESUME_OK) {
+        if (!(phase instanceof Phase.AwaitingResumeOk)) {
             throw new ProtocolException("RESET is only legal between RESUME and RESUME_OK");
         }
         if (reset.reason().provesRestore() && !context.remote().survivesRollbacks()) {
@@ -333,9 +340,9 @@ public final class Receiver {
         if (ok.revision() > queries.revision()) {
             throw new ProtocolException("RESUME_OK names revision " + ok.revision() + " of SUBS, which was not sent");
         }
-        if (phase == Phase.AWAITING_RESUME_OK && ok.lane() == ReceiveLanes.LIVE) {
-            phase = phase.transitionTo(Phase.STREAMING, this);
-        } else if (phase != Phase.STREAMING) {
+        if (phase instanceof Phase.AwaitingResumeOk(Start start) && ok.lane() == ReceiveLanes.LIVE) {
+            phase = phase.transitionTo(new Phase.Streaming(start), this);
+        } else if (!(phase instanceof Phase.Streaming)) {
             throw new ProtocolException("RESUME_OK of lane " + ok.lane() + " out of order");
         }
         ReceiveLane lane = lanes.open(ok, progressive.isAllowedFor(ok));
@@ -396,11 +403,8 @@ public final class Receiver {
         }
         offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
-        if (mustReconcileAgain()) {
-            tokens.confirmNoEviction();
-        }
-        cutLeavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);
-        unit.on(cut);
+        boolean leavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);
+        unit.on(cut, mustReconcileAgain(), () -> onUnitAcknowledged(leavesBackfillOpen));
     }
 
     private void requireReconciled(int lane) {
@@ -418,7 +422,7 @@ public final class Receiver {
     }
 
     public void on(Message.Held request) {
-        if (phase != Phase.STREAMING || unit.hasPendingCut()) {
+        if (!(phase instanceof Phase.Streaming) || unit.hasPendingCut()) {
             throw new ProtocolException("HELD before RESUME_OK or before the CUT was answered");
         }
         held.on(request);
@@ -437,7 +441,7 @@ public final class Receiver {
         // Defer new queries: their backfill could finish first, and show changes before those that they
         // depend on in a query that was complete before.
         SortedSet<QueryKey> sent = queries.keys(alreadySent);
-        defersNewQueries = phase == Phase.STREAMING
+        defersNewQueries = phase instanceof Phase.Streaming
                 ? tokens.repeatsCompleteQuery(sent)
                 : sent.stream().anyMatch(context.registry()::wasComplete); // RESET may still come
         List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());
@@ -451,7 +455,7 @@ public final class Receiver {
 
     /** Called every few seconds: starts the retries and the anti-entropy round that are due. */
     public void onTick() {
-        if (phase != Phase.STREAMING) {
+        if (!(phase instanceof Phase.Streaming)) {
             return;
         }
         retryRefused();
@@ -495,8 +499,9 @@ public final class Receiver {
         registry.interrupted().discardAll();
     }
 
-    private void onUnitAcknowledged() {
-        if (!cutLeavesBackfillOpen) {
+    /** @param leavesBackfillOpen whether a backfill was still open at the CUT, and so may reuse staged changes */
+    private void onUnitAcknowledged(boolean leavesBackfillOpen) {
+        if (!leavesBackfillOpen) {
             reusable.discard();
             saver.reset();
             precedence.leave();
@@ -518,7 +523,7 @@ public final class Receiver {
         if (commit.origin() != null) {
             unit.onRemoteCommit();
         }
-        if (commit.evicts() && phase != Phase.CLOSED) {
+        if (commit.evicts() && !(phase instanceof Phase.Closed)) {
             List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
             if (!evicted.isEmpty()) {
                 lanes.forbidResume();
@@ -565,14 +570,14 @@ public final class Receiver {
     /** Ends this direction, and leaves what it has staged to the next session with the same sender. Idempotent. */
     public void close() {
         precedence.leave();
-        if (phase == Phase.CLOSED) {
+        if (phase instanceof Phase.Closed) {
             return;
         }
-        phase = phase.transitionTo(Phase.CLOSED, this);
-        flowControl.close();
         if (mustReconcileAgain()) {
             lanes.forbidResume(); // a backfill that resumes is not reconciled
         }
+        phase = phase.transitionTo(new Phase.Closed(), this);
+        flowControl.close();
         InterruptedTransfer transfer = interrupt();
         reusable.discard();
         saver.close(transfer.reusable());
@@ -655,7 +660,7 @@ public final class Receiver {
      */
     @Override
     public String toString() {
-        return "receiver " + phase + " revision=" + queries.revision() + " " + tokens + " " + unit + " lanes=" + lanes
-                + " " + held + " " + reconciliation;
+        return "receiver " + phase.name() + " revision=" + queries.revision() + " " + tokens + " " + unit + " lanes="
+                + lanes + " " + held + " " + reconciliation;
     }
 }

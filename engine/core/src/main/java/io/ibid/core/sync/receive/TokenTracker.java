@@ -54,9 +54,6 @@ final class TokenTracker {
     /** Our commit up to which the remote peer has received our changes. */
     private long arrivedUpTo;
 
-    /** Whether this session's tokens call all evictions unreported. */
-    private boolean confirmsNoEviction;
-
     TokenTracker(ReceiveContext context) {
         this.context = context;
     }
@@ -184,11 +181,6 @@ final class TokenTracker {
         current = current == null ? null : dropParkedIfEvicted(current, current);
     }
 
-    /** From now on the tokens make the next session report all evictions, or reconcile if they are too many. */
-    void confirmNoEviction() {
-        confirmsNoEviction = true;
-    }
-
     /**
      * A parked query promises that we hold what it selected. So no query is parked at a position from before an
      * eviction, even if it is cancelled later: the evicted documents have not come back yet.
@@ -215,10 +207,10 @@ final class TokenTracker {
     /**
      * The token that holds once the unit of this CUT is applied.
      *
-     * @param unconfirmed the sender knew of all evictions before this position at this CUT
+     * @param unreported the next session reports the evictions from this position on
      */
-    ResumeToken after(Message.Cut cut, EvictionPosition unconfirmed, SortedSet<QueryKey> complete) {
-        EvictionPosition unreported = confirmsNoEviction ? EvictionPosition.after(0) : unreported(unconfirmed);
+    ResumeToken after(Message.Cut cut, EvictionPosition unreported, SortedSet<QueryKey> complete) {
+
         long nowMs = context.wallMs();
         ResumeToken next = current == null
                 ? new ResumeToken(cut.commit(), cut.chain(), unreported, complete, tags, new TreeMap<>(), nowMs, null)
@@ -232,8 +224,13 @@ final class TokenTracker {
                 : next.withPartial(new ResumeToken.Partial(partial, null, tags));
     }
 
-    /** While an evicted version is in flight to the remote peer, a later session would assume that we hold it. */
-    private EvictionPosition unreported(EvictionPosition unconfirmed) {
+    /**
+     * Returns the position from which the next session must report evictions. That includes an evicted version that
+     * is still in flight to the remote peer, because a later session would assume that we hold it.
+     *
+     * @param unconfirmed the sender knew of all evictions before this position at its CUT
+     */
+    EvictionPosition unreported(EvictionPosition unconfirmed) {
         EvictionPosition arrived = EvictionPosition.after(Math.min(arrivedUpTo, evictedAt));
         return arrivedUpTo >= evictedAt
                 ? unconfirmed

@@ -7,13 +7,14 @@ import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * its next CUT closes the rest too.
  *
  * <pre>
- * RECEIVING --CUT--&gt; SEALED --&gt; COMMITTING --&gt; DURABLE ------ACK--&gt; RECEIVING
- *                                          --&gt; MISSING_BASE --NEED-&gt; RECEIVING
- *                                          --&gt; FAILED -----------&gt; SEALED
+ * CUT --&gt; SEALED --&gt; COMMITTING --&gt; DURABLE      --&gt; ACK
+ *                               --&gt; MISSING_BASE --&gt; NEED
+ *                               --&gt; FAILED       --&gt; SEALED
  * </pre>
  *
  * Loop only.
@@ -35,8 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class UnitApplier {
 
     private enum Phase implements CheckedPhase<Phase> {
-        /** Every CUT was answered. */
-        RECEIVING,
+
         /**
          * A CUT has closed the unit. It waits for its writes to the scratch storage, and for a progressive batch in
          * flight.
@@ -60,11 +60,10 @@ final class UnitApplier {
         @Override
         public boolean canBecome(Phase next) {
             return switch (this) {
-                case RECEIVING -> next == SEALED;
                 case SEALED -> next == COMMITTING || next == DURABLE;
                 case COMMITTING -> next == DURABLE || next == MISSING_BASE || next == FAILED;
-                case DURABLE -> next == RECEIVING;
-                case MISSING_BASE -> next == RECEIVING || next == COMMITTING;
+                case DURABLE -> false;
+                case MISSING_BASE -> next == COMMITTING;
                 case FAILED -> next == SEALED;
             };
         }
@@ -75,6 +74,32 @@ final class UnitApplier {
         }
     }
 
+    /** A unit from its CUT until the response. */
+    private static final class ClosedUnit {
+        private final Message.Cut cut;
+        private final Supplier<EvictionPosition> unreported;
+        private final Runnable onAcknowledged;
+        private Phase phase = Phase.SEALED;
+
+        /** How often the storage has rejected the unit. */
+        private int failures;
+
+        ClosedUnit(Message.Cut cut, Supplier<EvictionPosition> unreported, Runnable onAcknowledged) {
+            this.cut = cut;
+            this.unreported = unreported;
+            this.onAcknowledged = onAcknowledged;
+        }
+
+        void transitionTo(Phase next) {
+            phase = phase.transitionTo(next, this);
+        }
+
+        @Override
+        public String toString() {
+            return "unit=" + phase + " cut=" + cut.commit();
+        }
+    }
+
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
@@ -82,15 +107,9 @@ final class UnitApplier {
     private final TokenTracker tokens;
     private final UnitWriter writer;
     private final LazyPush lazyPush;
-    private final Runnable onAcknowledged;
 
-    private Phase phase = Phase.RECEIVING;
-
-    /** The unanswered CUT; null exactly in {@link Phase#RECEIVING}. */
-    private Message.@Nullable Cut pendingCut;
-
-    /** How often the storage has rejected the unit. */
-    private int failures;
+    /** Null while every CUT is answered. */
+    private @Nullable ClosedUnit closed;
 
     /** The size of the next NEED. */
     private int needBytes;
@@ -101,8 +120,7 @@ final class UnitApplier {
             LocalSubscriptions queries,
             EvictionReporter evictions,
             TokenTracker tokens,
-            UnitWriter writer,
-            Runnable onAcknowledged) {
+            UnitWriter writer) {
         this.context = context;
         this.needBytes = context.config().listBytesMax();
         this.lanes = lanes;
@@ -110,7 +128,6 @@ final class UnitApplier {
         this.evictions = evictions;
         this.tokens = tokens;
         this.writer = writer;
-        this.onAcknowledged = onAcknowledged;
         this.lazyPush = new LazyPush(context, this::commitIfReady);
     }
 
@@ -123,11 +140,11 @@ final class UnitApplier {
     }
 
     boolean isCommitting() {
-        return phase == Phase.COMMITTING;
+        return closed != null && closed.phase == Phase.COMMITTING;
     }
 
     boolean hasPendingCut() {
-        return phase != Phase.RECEIVING;
+        return closed != null;
     }
 
     /** Whether the unit waits for another peer to bring the versions that it builds on. */
@@ -135,33 +152,43 @@ final class UnitApplier {
         return lazyPush.isWaiting();
     }
 
-    void on(Message.Cut cut) {
-        if (pendingCut != null) {
+    /**
+     * Closes the unit, and applies it as soon as possible.
+     *
+     * @param confirmsNoEviction whether the token makes the next session report all evictions, or reconcile
+     * @param onAcknowledged runs after the ACK of this CUT, and not after a NEED
+     */
+    void on(Message.Cut cut, boolean confirmsNoEviction, Runnable onAcknowledged) {
+        if (closed != null) {
             throw new ProtocolException("CUT at commit " + cut.commit() + " before the CUT at commit "
-                    + pendingCut.commit() + " was answered");
+                    + closed.cut.commit() + " was answered");
         }
         ResumeToken token = tokens.current();
         if (token != null && cut.commit() < token.commit()) {
             throw new ProtocolException("CUT at commit " + cut.commit() + " goes back from commit " + token.commit());
         }
         tokens.updateTags(cut.tags());
-        pendingCut = cut;
-        phase = phase.transitionTo(Phase.SEALED, this);
+        closed = new ClosedUnit(
+                cut,
+                () -> confirmsNoEviction
+                        ? EvictionPosition.after(0)
+                        : tokens.unreported(evictions.firstUnconfirmed(cut.forgetSeen())),
+                onAcknowledged);
         lanes.closeUnit(cut, tokens.tags());
         commitIfReady();
     }
 
     /** Commits the unit if a CUT has closed it and it waits for nothing. */
     void commitIfReady() {
-        if (mayCommit() && !lazyPush.isWaiting() && lanes.isUnitFlushed()) {
-            commit();
+        if (closed != null && mayCommit(closed) && !lazyPush.isWaiting() && lanes.isUnitFlushed()) {
+            commit(closed);
         }
     }
 
     /** Changes of some remote peer were committed. They may be the versions that the unit waits for. */
     void onRemoteCommit() {
-        if (mayCommit() && lazyPush.isWaiting()) {
-            commit();
+        if (closed != null && mayCommit(closed) && lazyPush.isWaiting()) {
+            commit(closed);
         }
     }
 
@@ -169,40 +196,38 @@ final class UnitApplier {
      * After the end of the session the unit is discarded, and must not be mistaken for an empty one that advances the
      * token.
      */
-    private boolean mayCommit() {
-        return (phase == Phase.SEALED || phase == Phase.MISSING_BASE)
+    private boolean mayCommit(ClosedUnit unit) {
+        return (unit.phase == Phase.SEALED || unit.phase == Phase.MISSING_BASE)
                 && !writer.isBusy()
                 && !context.session().isEnded();
     }
 
-    private void commit() {
-        Message.Cut cut = Objects.requireNonNull(pendingCut);
-        ResumeToken token = tokens.after(
-                cut,
-                evictions.firstUnconfirmed(cut.forgetSeen()),
-                queries.wantedAt(cut.revision(), lanes.backfillQueries()));
+    private void commit(ClosedUnit unit) {
+        Message.Cut cut = unit.cut;
+        ResumeToken token =
+                tokens.after(cut, unit.unreported.get(), queries.wantedAt(cut.revision(), lanes.backfillQueries()));
         List<Segment> segments = lanes.unit();
         boolean mustSaveToken = tokens.closesScope(token);
         if (segments.isEmpty() && !mustSaveToken) {
             // All earlier units are durable, and this one adds nothing.
-            phase = phase.transitionTo(Phase.DURABLE, this);
+            unit.transitionTo(Phase.DURABLE);
             tokens.advanceUnsaved(token);
-            acknowledge(cut, false);
+            acknowledge(unit, false);
             return;
         }
-        phase = phase.transitionTo(Phase.COMMITTING, this);
-        StagedUnit unit = writer.prepare(segments, cut.forgetSeen(), token);
+        unit.transitionTo(Phase.COMMITTING);
+        StagedUnit staged = writer.prepare(segments, cut.forgetSeen(), token);
         Decision decision = head -> {
             if (!tokens.isValidFor(head)) {
                 return Change.NOTHING;
             }
-            Proposal outcome = unit.decide(head);
+            Proposal outcome = staged.decide(head);
             return mustSaveToken && outcome.equals(Change.NOTHING)
                     ? head.beside(List.of(SidePut.token(context.sender(), token.encode())))
                     : outcome;
         };
-        writer.submit(unit, decision, decided -> {
-            phase = phase.transitionTo(phaseAfter(decided), this);
+        writer.submit(staged, decision, decided -> {
+            unit.transitionTo(phaseAfter(decided));
             if (context.session().isEnded()) {
                 lanes.discardUnit();
                 if (decided instanceof Decided.Committed) {
@@ -210,8 +235,8 @@ final class UnitApplier {
                 }
             } else {
                 context.session().event(() -> {
-                    context.session().enqueueRepairs(unit.staleAtSender());
-                    respond(cut, token, decided);
+                    context.session().enqueueRepairs(staged.staleAtSender());
+                    respond(unit, token, decided);
                 });
             }
         });
@@ -227,26 +252,26 @@ final class UnitApplier {
         };
     }
 
-    private void respond(Message.Cut cut, ResumeToken token, Decided decided) {
+    private void respond(ClosedUnit unit, ResumeToken token, Decided decided) {
         switch (decided) {
             case Decided.Committed committed -> {
                 tokens.advanceSaved(token);
-                acknowledge(cut, false);
+                acknowledge(unit, false);
             }
             case Decided.NothingToDo nothing -> {
                 tokens.advanceUnsaved(token);
-                acknowledge(cut, true);
+                acknowledge(unit, true);
             }
             case Decided.Needed(Need need) -> {
                 if (!lazyPush.tryWait()) {
-                    sendNeed(need);
+                    sendNeed(unit, need);
                 }
             }
             case Decided.Failed(Throwable cause)
-            when StorageRetry.isDue(cause, failures) -> {
-                failures++;
+            when StorageRetry.isDue(cause, unit.failures) -> {
+                unit.failures++;
                 context.retryLater(() -> {
-                    phase = phase.transitionTo(Phase.SEALED, this);
+                    unit.transitionTo(Phase.SEALED);
                     commitIfReady();
                 });
             }
@@ -254,26 +279,28 @@ final class UnitApplier {
                 context.session()
                         .fail(
                                 FaultCode.BUSY,
-                                "the unit up to commit " + cut.commit() + " cannot be applied: " + cause.getMessage(),
+                                "the unit up to commit " + unit.cut.commit() + " cannot be applied: "
+                                        + cause.getMessage(),
                                 StorageRetry.DELAY_MS);
         }
     }
 
     /** @param wasRedundant whether the unit had changes, and we knew all of them already */
-    private void acknowledge(Message.Cut cut, boolean wasRedundant) {
-        clearCut(Phase.DURABLE);
+    private void acknowledge(ClosedUnit unit, boolean wasRedundant) {
+        Message.Cut cut = unit.cut;
+        clearCut(unit, Phase.DURABLE);
         lanes.discardUnit();
         evictions.confirm(cut.forgetSeen());
         queries.dropRevisionsBefore(cut.revision());
         context.session().send(new Message.Ack(cut.commit()));
         lazyPush.onAcknowledged(wasRedundant);
-        onAcknowledged.run();
+        unit.onAcknowledged.run();
         context.refreshStatus();
     }
 
     /** Documents that do not fit into one NEED stay in the unit, and are found again at the next CUT. */
-    private void sendNeed(Need need) {
-        clearCut(Phase.MISSING_BASE);
+    private void sendNeed(ClosedUnit unit, Need need) {
+        clearCut(unit, Phase.MISSING_BASE);
         List<Message.NeededDocument> wanted = new ArrayList<>();
         ListBudget budget = new ListBudget(needBytes);
         needBytes = Math.min(2 * needBytes, context.config().listBytesMax());
@@ -287,13 +314,11 @@ final class UnitApplier {
         context.session().send(new Message.Need(wanted));
     }
 
-    private void clearCut(Phase required) {
-        if (phase != required) {
+    private void clearCut(ClosedUnit unit, Phase required) {
+        if (unit != closed || unit.phase != required) {
             throw new AssertionError("this response to a CUT needs the phase " + required + ": " + this);
         }
-        phase = phase.transitionTo(Phase.RECEIVING, this);
-        pendingCut = null;
-        failures = 0;
+        closed = null;
     }
 
     /** While the writer is busy the unit stays; whoever has submitted the write discards it afterwards. */
@@ -306,6 +331,6 @@ final class UnitApplier {
 
     @Override
     public String toString() {
-        return "unit=" + phase + (pendingCut == null ? "" : " cut=" + pendingCut.commit()) + " " + lazyPush;
+        return (closed == null ? "unit=RECEIVING" : closed) + " " + lazyPush;
     }
 }

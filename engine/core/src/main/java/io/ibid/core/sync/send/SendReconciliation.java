@@ -46,29 +46,33 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SendReconciliation {
-    private enum Phase implements CheckedPhase<Phase> {
+    private sealed interface Phase extends CheckedPhase<Phase> {
         /** A scan computes our fingerprint, and then our ranges if the fingerprints differ. */
-        FINGERPRINTING,
-        COMPARING_RANGES,
-        COLLECTING_WANTS,
+        record Fingerprinting() implements Phase {}
+
+        record ComparingRanges(Reconciliation ranges) implements Phase {}
+
+        /** @param wanted the remote peer's version of each document that it wants, by the document's hash */
+        record CollectingWants(Map<Long, VersionVector> wanted) implements Phase {}
+
         /**
          * A scan finds the wanted documents by their hashes. The remote peer is done, and may open its next
          * reconciliations.
          */
-        LOOKING_UP;
+        record LookingUp() implements Phase {}
 
-        @Override
-        public boolean canBecome(Phase next) {
-            return switch (this) {
-                case FINGERPRINTING -> next == COMPARING_RANGES;
-                case COMPARING_RANGES -> next == COLLECTING_WANTS;
-                case COLLECTING_WANTS -> next == LOOKING_UP;
-                case LOOKING_UP -> false;
-            };
+        default boolean awaitsRemotePeer() {
+            return this instanceof ComparingRanges || this instanceof CollectingWants;
         }
 
-        boolean isRemoteTurn() {
-            return this == COMPARING_RANGES || this == COLLECTING_WANTS;
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Fingerprinting first -> false;
+                case ComparingRanges comparing -> this instanceof Fingerprinting;
+                case CollectingWants collecting -> this instanceof ComparingRanges;
+                case LookingUp lookingUp -> this instanceof CollectingWants;
+            };
         }
     }
 
@@ -77,13 +81,7 @@ final class SendReconciliation {
         private final RemoteSubscription subscription;
         private final Selection selection;
         private final long commit;
-        private Phase phase = Phase.FINGERPRINTING;
-
-        /** Our side of the range comparison. Set on leaving FINGERPRINTING. */
-        private @Nullable Reconciliation ranges;
-
-        /** The remote peer's version of each document that it wants, by the document's hash. */
-        private final Map<Long, VersionVector> wanted = new TreeMap<>();
+        private Phase phase = new Phase.Fingerprinting();
 
         private int receivedMessages;
 
@@ -99,7 +97,7 @@ final class SendReconciliation {
 
         @Override
         public String toString() {
-            return subscription + ", reconciliation at commit " + commit + " " + phase;
+            return subscription + ", reconciliation at commit " + commit + " " + phase.name();
         }
     }
 
@@ -138,16 +136,18 @@ final class SendReconciliation {
                 case ReconStep.Plain plain -> finishWithoutComparing(subscription);
                 default -> throw outOfTurn(message);
             }
-        } else if (run.subscription == subscription && run.phase.isRemoteTurn()) {
+        } else if (run.subscription == subscription && run.phase.awaitsRemotePeer()) {
             run.receivedMessages++;
             switch (message.step()) {
                 case ReconStep.Replies(List<Range> theirs)
-                when run.phase == Phase.COMPARING_RANGES -> compareRanges(run, theirs);
+                when run.phase instanceof Phase.ComparingRanges(Reconciliation ranges) ->
+                    compareRanges(run, ranges, theirs);
                 case ReconStep.Want want -> collect(run, want);
                 case ReconStep.Plain plain -> finishWithoutComparing(subscription);
                 default -> throw outOfTurn(message);
             }
-        } else if (run.phase == Phase.LOOKING_UP && message.step() instanceof ReconStep.Open(Fingerprint theirs)) {
+        } else if (run.phase instanceof Phase.LookingUp
+                && message.step() instanceof ReconStep.Open(Fingerprint theirs)) {
             enqueueOpen(run, subscription, theirs);
         } else {
             throw outOfTurn(message);
@@ -250,13 +250,12 @@ final class SendReconciliation {
             return;
         }
         offload(run, () -> new Reconciliation(items.build(), false), () -> {}, ranges -> {
-            run.transitionTo(Phase.COMPARING_RANGES);
-            run.ranges = ranges;
+            run.transitionTo(new Phase.ComparingRanges(ranges));
             sendWithTimeout(run, new ReconStep.Ranges(ranges.open()));
         });
     }
 
-    private void compareRanges(Run run, List<Range> theirs) {
+    private void compareRanges(Run run, Reconciliation ranges, List<Range> theirs) {
         long maxMessages = 2 * SyncThreshold.RECONCILIATION_ROUNDS.value();
         if (run.receivedMessages > maxMessages) {
             throw new ProtocolException(
@@ -264,7 +263,7 @@ final class SendReconciliation {
         }
         List<Range> ours;
         try {
-            ours = Objects.requireNonNull(run.ranges).answer(theirs);
+            ours = ranges.answer(theirs);
         } catch (IllegalArgumentException e) {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
@@ -272,22 +271,23 @@ final class SendReconciliation {
     }
 
     private void collect(Run run, ReconStep.Want want) {
-        if (run.phase == Phase.COMPARING_RANGES) {
-            run.transitionTo(Phase.COLLECTING_WANTS);
+        if (run.phase instanceof Phase.ComparingRanges) {
+            run.transitionTo(new Phase.CollectingWants(new TreeMap<>()));
         }
-        want.documents().forEach(document -> run.wanted.put(document.hash(), document.vector()));
+        Map<Long, VersionVector> wanted = ((Phase.CollectingWants) run.phase).wanted();
+        want.documents().forEach(document -> wanted.put(document.hash(), document.vector()));
         long maxWanted = SyncThreshold.RECONCILIATION_WANTED.value() * 6 / 5;
-        if (run.wanted.size() > maxWanted) {
+        if (wanted.size() > maxWanted) {
             throw new ProtocolException(FaultCode.LIMIT, "RECON wants more than " + maxWanted + " documents");
         }
         if (!want.isLast()) {
             return;
         }
-        if (run.wanted.isEmpty()) {
+        if (wanted.isEmpty()) {
             finish(run.subscription, run.commit, List.of());
             return;
         }
-        run.transitionTo(Phase.LOOKING_UP);
+        run.transitionTo(new Phase.LookingUp());
         Published snapshot = context.published();
         List<Message.NeededDocument> missing = new ArrayList<>();
         Runnable release = () -> {
@@ -299,16 +299,16 @@ final class SendReconciliation {
         };
         offload(
                 run,
-                () -> missing.addAll(lookUp(run, snapshot)),
+                () -> missing.addAll(lookUp(run, wanted, snapshot)),
                 release,
                 found -> finish(run.subscription, run.commit, missing));
     }
 
     /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
-    private List<Message.NeededDocument> lookUp(Run run, Published snapshot) {
+    private List<Message.NeededDocument> lookUp(Run run, Map<Long, VersionVector> wanted, Published snapshot) {
         List<Message.NeededDocument> missing = new ArrayList<>();
         run.selection.forEach(snapshot, context.key().hash(), (record, hash) -> {
-            VersionVector theirs = run.wanted.get(hash);
+            VersionVector theirs = wanted.get(hash);
             // Where the versions differ, the remote peer's may be the newer one.
             if (theirs != null && !record.vv().isAtMost(theirs)) {
                 missing.add(new Message.NeededDocument(record.key(), theirs));

@@ -18,6 +18,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,12 +38,17 @@ final class Handshake {
     private final Link link;
     private final byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
     private final long hlc;
-    private byte[] remoteNonce = new byte[0];
 
-    /** The wall time in the remote peer's HELLO minus our monotonic time at its arrival; null before. */
-    private @Nullable Long remoteClockOffsetMs;
+    /** Null until the remote peer's HELLO has arrived. */
+    private @Nullable RemoteHello received;
 
-    private boolean wasSkewed;
+    /**
+     * What the handshake keeps of the remote peer's HELLO.
+     *
+     * @param clockOffsetMs the wall time in the HELLO minus our monotonic time at its arrival
+     * @param clockAheadMs the wall time in the HELLO minus our wall time at its arrival
+     */
+    private record RemoteHello(SessionKey key, long clockOffsetMs, long clockAheadMs) {}
 
     Handshake(SyncHost host, Link link) {
         this.host = host;
@@ -108,8 +114,12 @@ final class Handshake {
      * @throws ProtocolException if its database, frame limit or credential is unacceptable
      */
     RemotePeer validate(Message.Hello hello) {
-        remoteClockOffsetMs =
-                HybridClock.milliseconds(hello.hlc()) - host.env().clock().monotonicMs();
+        Clock clock = host.env().clock();
+        long remoteMs = HybridClock.milliseconds(hello.hlc());
+        received = new RemoteHello(
+                link.isDialler() ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce),
+                remoteMs - clock.monotonicMs(),
+                remoteMs - clock.wallMs());
         if (!hello.databaseId().equals(host.config().databaseId())) {
             throw new ProtocolException(
                     FaultCode.DATABASE,
@@ -122,7 +132,6 @@ final class Handshake {
                             + " are required");
         }
 
-        remoteNonce = hello.nonce();
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
@@ -166,13 +175,13 @@ final class Handshake {
 
     /** Requires {@link #validate}. */
     SessionKey sessionKey() {
-        return link.isDialler() ? new SessionKey(nonce, remoteNonce) : new SessionKey(remoteNonce, nonce);
+        return Objects.requireNonNull(received).key;
     }
 
     /** How far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */
     long remoteClockAheadMs() {
         Clock clock = host.env().clock();
-        return remoteClockOffsetMs == null ? 0 : remoteClockOffsetMs + clock.monotonicMs() - clock.wallMs();
+        return received == null ? 0 : received.clockOffsetMs + clock.monotonicMs() - clock.wallMs();
     }
 
     /**
@@ -182,8 +191,7 @@ final class Handshake {
     void compareClocks(Message.Hello hello, RemotePeer remote) {
         host.progress(remote).observeClock(HybridClock.milliseconds(hello.hlc()));
         long aheadMs = remoteClockAheadMs();
-        wasSkewed = isSkewed();
-        if (wasSkewed) {
+        if (isSkew(aheadMs)) {
             String skew = "the remote peer's clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
                     + (aheadMs > 0 ? "ahead of" : "behind") + " the local clock; correct the clock that is wrong";
             log.warn("Clock skew with {}: {}", remote.peerKey(), skew);
@@ -193,10 +201,10 @@ final class Handshake {
 
     /** Whether the local clock was corrected since HELLO. Only a new HELLO tells the remote peer. */
     boolean isSkewCorrected() {
-        return wasSkewed && !isSkewed();
+        return received != null && isSkew(received.clockAheadMs) && !isSkew(remoteClockAheadMs());
     }
 
-    private boolean isSkewed() {
-        return StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(remoteClockAheadMs()));
+    private static boolean isSkew(long aheadMs) {
+        return StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs));
     }
 }

@@ -26,6 +26,16 @@ final class Keepalive {
     /** Not a protocol violation: the remote peer or the network may just be slow. */
     record HandshakeTimeout(String cause) implements Verdict {}
 
+    /** This peer's part in probing an idle link. */
+    enum IdleRole {
+        /** Both peers run in the foreground, so the link never counts as idle. */
+        NONE,
+        /** This peer probes at each background tick. */
+        LEADER,
+        /** This peer probes only when it has missed the leader's probe. */
+        FOLLOWER
+    }
+
     private static final int LEADS_PER_INTERVAL = 20;
     private static final int SLOTS_PER_LEAD = 4;
 
@@ -53,8 +63,6 @@ final class Keepalive {
     }
 
     private Traffic traffic = Traffic.UNANSWERED;
-    private boolean isInBackground;
-    private boolean isRemoteInBackground;
 
     /** Null while the link is in use, or both peers are in the foreground. */
     private @Nullable IdleProbes idle;
@@ -90,20 +98,6 @@ final class Keepalive {
         idle = null;
         lastReceivedMs = nowMs;
         return scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS);
-    }
-
-    /** Returns whether that is a change. */
-    boolean setBackground(boolean isInBackground) {
-        boolean changes = isInBackground != this.isInBackground;
-        this.isInBackground = isInBackground;
-        return changes;
-    }
-
-    /** Returns whether that is a change. */
-    boolean setRemoteBackground(boolean isInBackground) {
-        boolean changes = isInBackground != isRemoteInBackground;
-        isRemoteInBackground = isInBackground;
-        return changes;
     }
 
     void onFrameSent(long nowMs) {
@@ -148,7 +142,7 @@ final class Keepalive {
      *     PING never crosses its own, and checks many links at the same moment, so that its threads wake once for all
      *     of them
      */
-    Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded) {
+    Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded, IdleRole role) {
         Inflow inflow = link.inflow();
         HandshakeTimeout late = hasResume ? null : checkHandshake(nowMs, hasHello, inflow);
         if (late != null) {
@@ -159,9 +153,9 @@ final class Keepalive {
             lastReceivedMs = idle == null ? nowMs - inflow.silentMs() : nowMs;
         }
         long silentMs = nowMs - lastReceivedMs;
-        IdleProbes probes = updateIdle(nowMs, hasResume && !isInsideFrame);
+        IdleProbes probes = updateIdle(nowMs, hasResume && !isInsideFrame && role != IdleRole.NONE);
         if (probes != null) {
-            return probes.check(nowMs, silentMs, isInBackground && (!isRemoteInBackground || link.isDialler()));
+            return probes.check(nowMs, silentMs, role == IdleRole.LEADER);
         }
         long stretchMs = hasResume ? (factor - 1) * scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) : 0;
         if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(toStandard(silentMs - stretchMs))) {
@@ -186,7 +180,7 @@ final class Keepalive {
 
     /** A link becomes idle when all that was sent is answered, and only PINGs have crossed it between two checks. */
     private @Nullable IdleProbes updateIdle(long nowMs, boolean mayRest) {
-        if (!mayRest || traffic != Traffic.NONE || !(isInBackground || isRemoteInBackground)) {
+        if (!mayRest || traffic != Traffic.NONE) {
             idle = null;
         } else if (idle == null) {
             idle = new IdleProbes(

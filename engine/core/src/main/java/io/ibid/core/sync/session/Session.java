@@ -51,28 +51,43 @@ public final class Session implements Link.Handler, SessionContext {
 
     private static final String NEW_LOGIN = "the session restarts with a new login";
 
-    private enum Phase implements CheckedPhase<Phase> {
-        /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
-        HANDSHAKE,
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        /** Our HELLO is sent. The remote peer's HELLO has not arrived, or is being checked. */
+        record Handshaking() implements Phase {}
+
         /**
-         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until a
-         * message of the remote peer shows that it has admitted this link too.
+         * The remote peer is admitted, and this link is to replace a worse or a half-open link. The other link stays
+         * until a message of the remote peer shows that it has admitted this link too.
          */
-        PROBATION,
+        record Probation(RemotePeer admitted) implements Phase {}
+
         /** The remote peer is admitted, and both directions run. */
-        OPEN,
+        record Open(Directions directions) implements Phase {}
+
         /** Nothing is sent or handled any more, but the link has not reported its close. */
-        ENDED,
-        CLOSED;
+        record Ended(@Nullable Directions directions, Message.@Nullable Fault fault) implements Phase {}
+
+        /** The link has closed. */
+        record Closed(@Nullable Directions directions, Message.@Nullable Fault fault) implements Phase {}
+
+        /** Returns null unless the session has been open. The owner still reads the directions after the end. */
+        default @Nullable Directions directions() {
+            return null;
+        }
+
+        /** Returns the ERROR that has ended the session, sent or received; null if there was none. */
+        default Message.@Nullable Fault fault() {
+            return null;
+        }
 
         @Override
-        public boolean canBecome(Phase next) {
+        default boolean canBecome(Phase next) {
             return switch (next) {
-                case HANDSHAKE -> false;
-                case PROBATION -> this == HANDSHAKE;
-                case OPEN -> this == HANDSHAKE || this == PROBATION;
-                case ENDED -> this == HANDSHAKE || this == PROBATION || this == OPEN;
-                case CLOSED -> this == ENDED;
+                case Handshaking first -> false;
+                case Probation probation -> this instanceof Handshaking;
+                case Open open -> this instanceof Handshaking || this instanceof Probation;
+                case Ended ended -> !(this instanceof Ended || this instanceof Closed);
+                case Closed closed -> this instanceof Ended;
             };
         }
     }
@@ -90,7 +105,7 @@ public final class Session implements Link.Handler, SessionContext {
     private final Keepalive keepalive;
     private final Pacer pacer;
     private final ChannelMultiplexer sideChannels;
-    private Phase phase = Phase.HANDSHAKE;
+    private Phase phase = new Phase.Handshaking();
 
     private LinkTerms remoteTerms = LinkTerms.NONE;
 
@@ -98,12 +113,6 @@ public final class Session implements Link.Handler, SessionContext {
      * Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant.
      */
     private volatile @Nullable RemotePeer remote;
-
-    /** Set on entering OPEN, and kept after the end for the owner's accounting. */
-    private @Nullable Directions directions;
-
-    /** The ERROR that ended the session, sent or received. */
-    private Message.@Nullable Fault fault;
 
     /** Why the session has ended, unless that was routine or the link just closed. */
     private @Nullable ConnectionFailure failure;
@@ -196,6 +205,7 @@ public final class Session implements Link.Handler, SessionContext {
     public void received(byte[] frame) {
         event(() -> {
             keepalive.onFrameReceived(nowMs());
+            boolean wasInBackground = in.isInBackground();
             if (ChannelMultiplexer.isSideChannel(frame)) {
                 noteTraffic(false);
                 endProbation();
@@ -205,7 +215,7 @@ public final class Session implements Link.Handler, SessionContext {
                     dispatchMessages(frame);
                 }
             }
-            if (keepalive.setRemoteBackground(in.isInBackground()) && keepalive.isIdle()) {
+            if (in.isInBackground() != wasInBackground && keepalive.isIdle()) {
                 noteTraffic(false);
             }
             if (out.size() == 0 && keepalive.owesPing(nowMs())) {
@@ -267,7 +277,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** A progressive initial sync has ended, so the sender may continue with what it held back. */
     public void onProgressiveSyncEnded() {
-        if (phase == Phase.OPEN) {
+        if (isOpen()) {
             sender().wake();
         }
     }
@@ -282,7 +292,7 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     private void eventIfOpen(Runnable body) {
-        if (phase == Phase.OPEN) {
+        if (isOpen()) {
             event(body);
         }
     }
@@ -357,7 +367,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
-            phase = phase.transitionTo(Phase.PROBATION, this);
+            phase = phase.transitionTo(new Phase.Probation(peer), this);
             send(new Message.Ping(
                     false, nowMs())); // the remote peer may be on probation too, and then sends only the reply
         } else {
@@ -372,22 +382,24 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The worse links end first, so that this session resumes their transfers. */
     private void endProbation() {
-        if (phase == Phase.PROBATION && remote != null) {
-            owner.replaceWorseLinks(this, remote);
-            open(remote);
+        if (phase instanceof Phase.Probation(RemotePeer admitted)) {
+            owner.replaceWorseLinks(this, admitted);
+            open(admitted);
         }
     }
 
     private void open(RemotePeer peer) {
         SessionKey key = handshake.sessionKey();
-        directions = new Directions(
+        Directions directions = new Directions(
                 new Sender(host, this, peer, key, out),
                 new Receiver(host, owner.receivers(), this, peer, key, in),
                 host.progress(peer));
-        phase = phase.transitionTo(Phase.OPEN, this);
+        phase = phase.transitionTo(new Phase.Open(directions), this);
 
         receiver().start();
-        announcePowerProfile();
+        if (owner.isInBackground()) {
+            announcePowerProfile();
+        }
         sideChannels.open(this, peer);
         invalidateStatus();
         host.refreshStatus();
@@ -433,19 +445,20 @@ public final class Session implements Link.Handler, SessionContext {
      * sessions whole.
      */
     int sideChannelAllowance() {
-        return phase == Phase.OPEN && sender().isStreaming() ? bulkAllowance() : 0;
+        return isOpen() && sender().isStreaming() ? bulkAllowance() : 0;
     }
 
     private void onFault(Message.Fault received) {
         FaultCode code = received.code();
         boolean isDenied = code == FaultCode.DENIED || code == FaultCode.AUTH;
-        fault = new Message.Fault(
-                code, received.text(), Math.max(received.retryAfterMs(), isDenied ? DENIED_RETRY_MS : 0));
+        long retryAfterMs = Math.max(received.retryAfterMs(), isDenied ? DENIED_RETRY_MS : 0);
+        String reason = "the remote peer ended the session: " + code.label() + ": " + received.text();
+        reportError(code, received.text(), true);
+        end(reason, new Message.Fault(code, received.text(), retryAfterMs));
         if (code == FaultCode.AUTH) {
             link.credentialRefused();
         }
-        reportError(code, received.text(), true);
-        disconnect("the remote peer ended the session: " + code.label() + ": " + received.text());
+        closeLink(reason);
     }
 
     // ---- calls from one direction to the other
@@ -508,10 +521,12 @@ public final class Session implements Link.Handler, SessionContext {
     private void flush() {
         if (out.size() > 0 && !isEnded()) {
             keepalive.onFrameSent(nowMs());
-            boolean mayCompress =
-                    phase == Phase.OPEN && host.config().compresses() && remote != null && remote.supportsLz4();
-            link.send(out.take(), mayCompress);
+            link.send(out.take(), mayCompress());
         }
+    }
+
+    private boolean mayCompress() {
+        return wasOpened() && host.config().compresses() && remote != null && remote.supportsLz4();
     }
 
     @Override
@@ -564,16 +579,20 @@ public final class Session implements Link.Handler, SessionContext {
 
     // ---- keepalive
 
-    /** Release 0.2.0 skips the profile, but knows the factor, by which it probes a third as often. */
     private void announcePowerProfile() {
-        boolean isInBackground = owner.isInBackground();
-        if (keepalive.setBackground(isInBackground)) {
-            out.addBackground(isInBackground);
-            if (isInBackground) {
-                out.addKeepaliveFactor(Limits.KEEPALIVE_FACTOR);
-            }
-            noteTraffic(true);
+        out.addBackground(owner.isInBackground());
+        if (owner.isInBackground()) {
+            // Release 0.2.0 skips the profile but knows the factor, by which it probes a third as often.
+            out.addKeepaliveFactor(Limits.KEEPALIVE_FACTOR);
         }
+        noteTraffic(true);
+    }
+
+    private Keepalive.IdleRole idleRole() {
+        if (!owner.isInBackground()) {
+            return in.isInBackground() ? Keepalive.IdleRole.FOLLOWER : Keepalive.IdleRole.NONE;
+        }
+        return !in.isInBackground() || link.isDialler() ? Keepalive.IdleRole.LEADER : Keepalive.IdleRole.FOLLOWER;
     }
 
     private void noteTraffic(boolean isSent) {
@@ -600,9 +619,10 @@ public final class Session implements Link.Handler, SessionContext {
             fail(FaultCode.STOPPING, "the session restarts with a corrected clock");
             return;
         }
-        boolean isOpen = phase == Phase.OPEN;
+        boolean isOpen = isOpen();
         keepalive.stretchTo(in.keepaliveFactor());
-        Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished(), isCrowded());
+        Keepalive.Verdict verdict = keepalive.check(
+                nowMs(), !(phase instanceof Phase.Handshaking), wasEstablished(), isCrowded(), idleRole());
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
         }
@@ -651,10 +671,12 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         reportError(code, text, false);
-        fault = new Message.Fault(code, text, retryAfterMs);
+        Message.Fault fault = new Message.Fault(code, text, retryAfterMs);
+        String reason = code.label() + ": " + text;
+        end(reason, fault);
         out.add(fault);
-        flush();
-        disconnect(code.label() + ": " + text);
+        link.send(out.take(), mayCompress());
+        closeLink(reason);
     }
 
     private void reportError(FaultCode code, String text, boolean isFromRemote) {
@@ -680,34 +702,38 @@ public final class Session implements Link.Handler, SessionContext {
     /** Ends the session and closes the link, without sending an ERROR. */
     public void disconnect(String reason) {
         if (!isEnded()) {
-            end(reason);
-            link.close(reason);
+            end(reason, null);
+            closeLink(reason);
         }
+    }
+
+    private void closeLink(String reason) {
+        release();
+        link.close(reason);
     }
 
     @Override
     public void closed(String reason) {
-        if (phase == Phase.CLOSED) {
+        if (phase instanceof Phase.Closed) {
             return;
         }
-        if (isEnded()) {
-            release(); // an event that ended the session has still run to its end
-        } else {
+        if (!isEnded()) {
             owner.onLinkBroken(this, reason);
-            end(reason);
+            end(reason, null);
         }
-        phase = phase.transitionTo(Phase.CLOSED, this);
+        release(); // perhaps again, since the event that ended the session has continued afterwards
+        phase = phase.transitionTo(new Phase.Closed(phase.directions(), phase.fault()), this);
         owner.onClosed(this, reason);
     }
 
-    private void end(String reason) {
-        phase = phase.transitionTo(Phase.ENDED, this);
+    /** The caller must {@link #release} the session afterwards. */
+    private void end(String reason, Message.@Nullable Fault fault) {
+        phase = phase.transitionTo(new Phase.Ended(phase.directions(), fault), this);
         invalidateStatus();
         log.debug("The session with {} has ended: {}", name(), reason);
         if (wasEstablished()) {
             progress().setWasCaughtUp(sender().hasDeliveredAll());
         }
-        release();
     }
 
     /** Idempotent. */
@@ -736,7 +762,7 @@ public final class Session implements Link.Handler, SessionContext {
     // ---- state
 
     public boolean isOpen() {
-        return phase == Phase.OPEN;
+        return phase instanceof Phase.Open;
     }
 
     /**
@@ -749,12 +775,12 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public boolean isEnded() {
-        return phase == Phase.ENDED || phase == Phase.CLOSED;
+        return phase instanceof Phase.Ended || phase instanceof Phase.Closed;
     }
 
     /** Whether we have admitted the remote peer, so that the directions exist. Stays true after the end. */
     public boolean wasOpened() {
-        return directions != null;
+        return phase.directions() != null;
     }
 
     /** Whether the remote peer has admitted us too, which it shows by sending RESUME. Stays true after the end. */
@@ -778,6 +804,7 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     private Directions directions() {
+        Directions directions = phase.directions();
         if (directions == null) {
             throw new AssertionError("the session was never open: " + this);
         }
@@ -813,6 +840,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The code of the ERROR that either side has sent; null if there was none. */
     public @Nullable FaultCode error() {
+        Message.Fault fault = phase.fault();
         return fault == null ? null : fault.code();
     }
 
@@ -828,6 +856,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The least delay before reconnecting that the ERROR implies; 0 for none. */
     public long retryAfterMs() {
+        Message.Fault fault = phase.fault();
         return fault == null ? 0 : fault.retryAfterMs();
     }
 
@@ -839,8 +868,9 @@ public final class Session implements Link.Handler, SessionContext {
     /** The phase, the remote peer's progress and the state of both directions, in one line. */
     @Override
     public String toString() {
-        return directions == null
-                ? phase + " " + name()
-                : phase + " " + link.remoteAddress() + " | " + progress() + " | " + sender() + " | " + receiver();
+        return !wasOpened()
+                ? phase.name() + " " + name()
+                : phase.name() + " " + link.remoteAddress() + " | " + progress() + " | " + sender() + " | "
+                        + receiver();
     }
 }
