@@ -137,11 +137,12 @@ final class LoginChanges {
                     .count();
             // A store's first user inherits its documents, so that login is no change of user.
             mayHaveLostChange = LoginTable.lostChange(now.image()) != null;
-            deliveries.setChangingUser(users > (present == null ? 1 : 0) || (mayHaveLostChange && !queue.isEmpty()));
+            database.sync()
+                    .setChangingUser(users > (present == null ? 1 : 0) || (mayHaveLostChange && !queue.isEmpty()));
         } catch (IbidException unreadable) {
             log.debug("Reading the present user failed, and will be retried: {}", unreadable.getMessage());
             mayHaveLostChange = true;
-            deliveries.setChangingUser(true);
+            database.sync().setChangingUser(true);
             env.timers().after(RETRY_DELAY_MS, this::updateAdmission);
         }
     }

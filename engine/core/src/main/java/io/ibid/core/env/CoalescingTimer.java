@@ -21,4 +21,8 @@ public final class CoalescingTimer {
             });
         }
     }
+
+    public boolean isPending() {
+        return isPending;
+    }
 }

@@ -22,6 +22,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.connection.ReconnectBackoff;
 import io.ibid.core.sync.connection.SessionRegistry;
+import io.ibid.core.sync.connection.SessionRegistry.Pause;
 import io.ibid.core.sync.context.RecentChanges;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
@@ -106,7 +107,7 @@ public final class SyncEngine {
                     new VersionVerifier(config.databaseId(), env.signatures()),
                     new Subscriptions(routing, env.timers(), this::onSubscriptionsChanged),
                     routing,
-                    new TombstoneTtl(config.isServer(), config.tombstoneTtlHours()),
+                    new TombstoneTtl(config.tombstoneTtlHours()),
                     peers,
                     new MisdatedDocuments(env, published, writer, peers, this::isConnected),
                     new StoreIdRenewal(env.clock(), writer, this::onStoreIdRenewed),
@@ -280,16 +281,26 @@ public final class SyncEngine {
 
     /** Ends all sessions, and admits none until {@link #resumeAfterSalvage}. */
     public void pauseForSalvage() {
-        sessions.setSalvaging(true);
+        sessions.pause(Pause.SALVAGE);
+        sessions.all().forEach(Pause.SALVAGE::end);
         host.peers().save(); // the salvage tells by the stored acknowledgements what was delivered
     }
 
     /** The store may have a new id, and may have lost what remote peers have sent. */
     public void resumeAfterSalvage() {
-        sessions.setSalvaging(false);
+        sessions.resume(Pause.SALVAGE);
         onStoreIdRenewed();
         sessions.onNetworkChanged(); // the dialers have backed off meanwhile
         status.scheduleRefresh();
+    }
+
+    /** No session is admitted while the store still shows a former user's work, which the new login must not send. */
+    public void setChangingUser(boolean isChanging) {
+        if (isChanging) {
+            sessions.pause(Pause.CHANGE_OF_USER);
+        } else {
+            sessions.resume(Pause.CHANGE_OF_USER);
+        }
     }
 
     /** Called for each published commit, in order. */

@@ -37,17 +37,25 @@ final class DiscoveredDial {
     private final Deque<String> untried;
     private final DialListener listener;
     private final BiFunction<DiscoveredDial, Link, Session> newSession;
-    private int pending;
-    private Timers.@Nullable Timer stagger;
 
-    /** The address that answered first. */
-    private @Nullable String winner;
+    private Phase phase = new Racing();
 
-    /** The failure to report. A rejection outranks an unreachable address, which outranks an unknown host. */
-    private @Nullable ConnectionFailure failure;
+    private sealed interface Phase {}
 
-    /** Whether this peer has closed the link, because the chooser no longer wanted it. */
-    private boolean isUnwanted;
+    /** No address has answered yet. */
+    private static final class Racing implements Phase {
+        private int pending;
+        private Timers.Timer stagger = () -> {};
+
+        /** The failure to report. A rejection outranks an unreachable address, which outranks an unknown host. */
+        private @Nullable ConnectionFailure failure;
+    }
+
+    /** @param address the address that answered first */
+    private record Connected(String address) implements Phase {}
+
+    /** This peer has closed the link, because the chooser no longer wanted it. */
+    private record Unwanted() implements Phase {}
 
     DiscoveredDial(
             Env env,
@@ -60,14 +68,18 @@ final class DiscoveredDial {
         this.newSession = newSession;
     }
 
-    void dialNext() {
-        cancelStagger();
+    void start() {
+        dialNext((Racing) phase);
+    }
+
+    private void dialNext(Racing race) {
+        race.stagger.cancel();
         String address = untried.remove();
-        pending++;
+        race.pending++;
         if (!untried.isEmpty()) {
-            stagger = env.timers().after(TransportThreshold.DIAL_STAGGER_MS.startTimer(), () -> {
+            race.stagger = env.timers().after(TransportThreshold.DIAL_STAGGER_MS.startTimer(), () -> {
                 TransportThreshold.DIAL_STAGGER_MS.expired();
-                dialNext();
+                dialNext(race);
             });
         }
         env.links().dial(address, new Links.Dialler() {
@@ -83,43 +95,39 @@ final class DiscoveredDial {
         });
     }
 
-    private void cancelStagger() {
-        if (stagger != null) {
-            stagger.cancel();
-        }
-    }
-
     private Link.Handler onConnected(String address, Link link) {
-        if (winner != null) {
+        if (!(phase instanceof Racing race)) {
             link.close("another address of the peer answered first");
             return IGNORE;
         }
-        winner = address;
-        cancelStagger();
+        race.stagger.cancel();
+        phase = new Connected(address);
         return newSession.apply(this, link);
     }
 
     private void onFailed(ConnectionFailure cause) {
-        if (winner != null) {
+        if (!(phase instanceof Racing race)) {
             return;
         }
-        pending--;
-        if (failure == null
-                || failure.kind() == ConnectionFailure.Kind.UNKNOWN_HOST
-                || (failure.isUnreachable() && !cause.isUnreachable())) {
-            failure = cause;
+        race.pending--;
+        ConnectionFailure worst = race.failure;
+        if (worst == null
+                || worst.kind() == ConnectionFailure.Kind.UNKNOWN_HOST
+                || (worst.isUnreachable() && !cause.isUnreachable())) {
+            race.failure = cause;
         }
         if (!untried.isEmpty()) {
-            dialNext();
-        } else if (pending == 0) {
-            listener.ended(new Outcome(failure, false, 0));
+            dialNext(race);
+        } else if (race.pending == 0) {
+            listener.ended(new Outcome(race.failure, false, 0));
         }
     }
 
     void onHello(Session session, RemotePeer remote) {
-        if (winner != null
-                && !listener.identified(remote.peerKey(), winner, session.link().transport())) {
-            isUnwanted = true;
+        if (phase instanceof Connected(String address)
+                && !listener.identified(
+                        remote.peerKey(), address, session.link().transport())) {
+            phase = new Unwanted();
             session.fail(FaultCode.DUPLICATE, "the peer no longer needs this link");
         }
     }
@@ -135,8 +143,8 @@ final class DiscoveredDial {
             cause = new ConnectionFailure(
                     ConnectionFailure.Kind.CLOSED, "the connection ended during the handshake: " + reason);
         }
-        boolean isDeclined =
-                error == FaultCode.CAPACITY || (error == FaultCode.DUPLICATE && !isUnwanted && !hasOtherLink);
+        boolean isDeclined = error == FaultCode.CAPACITY
+                || (error == FaultCode.DUPLICATE && !(phase instanceof Unwanted) && !hasOtherLink);
         listener.ended(new Outcome(cause, isDeclined, session.retryAfterMs(), cause == null && error == null));
     }
 }

@@ -109,7 +109,7 @@ final class DiscoveredLinks implements MeshLinks {
         Origin origin = candidate.isForced() ? Origin.FORCED : Origin.CHOSEN;
         host.deliveries().expectRemotePeer();
         new DiscoveredDial(host.env(), candidate.addresses(), attempt, (dial, link) -> start(dial, link, origin))
-                .dialNext();
+                .start();
     }
 
     private Session start(DiscoveredDial dial, Link link, Origin origin) {

@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -47,6 +49,24 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private static final Logger log = Logs.of(SessionRegistry.class);
 
     private static final long UNREADABLE_RETRY_MS = 10_000;
+
+    /** A reason to admit no session for the moment. */
+    public enum Pause {
+        SALVAGE(FaultCode.BUSY, "this peer is salvaging its store"),
+        CHANGE_OF_USER(FaultCode.STOPPING, "the session restarts with a new login");
+
+        private final FaultCode code;
+        private final String text;
+
+        Pause(FaultCode code, String text) {
+            this.code = code;
+            this.text = text;
+        }
+
+        public void end(Session session) {
+            session.fail(code, text);
+        }
+    }
 
     private final SyncHost host;
     private final ReceiverRegistry receivers;
@@ -69,10 +89,12 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     /** One for each configured address. All are idle while sync is stopped. */
     private final SortedMap<String, Dialer> dialers = new TreeMap<>();
 
+    private final SortedSet<Pause> pauses = new TreeSet<>();
+
     private Interceptor interceptor = Interceptor.NONE;
     private long retryIntervalMs;
     private boolean isRunning;
-    private boolean isSalvaging;
+
     private boolean isInBackground;
 
     public SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
@@ -137,6 +159,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     public void start() {
         if (!isRunning) {
             isRunning = true;
+            host.peers().invalidateAllStatus();
             dialers.values().forEach(Dialer::dial);
             discovered.notifyListener();
             host.refreshStatus();
@@ -146,6 +169,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     public void stop() {
         if (isRunning) {
             isRunning = false;
+            host.peers().invalidateAllStatus();
             all().forEach(session -> session.fail(FaultCode.STOPPING, "the peer is stopping"));
             for (Dialer dialer : List.copyOf(dialers.values())) {
                 // Replaced first, because a stopped dialer must not hear that its session has closed.
@@ -156,6 +180,14 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             discovered.notifyListener();
             host.refreshStatus();
         }
+    }
+
+    public void pause(Pause reason) {
+        pauses.add(reason);
+    }
+
+    public void resume(Pause reason) {
+        pauses.remove(reason);
     }
 
     public void addAddress(String address) {
@@ -244,12 +276,8 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         ofPeer.sort(Comparator.comparing(
                 other -> Objects.requireNonNull(sessions.get(other)))); // HELLOs arrive in any order
         discovered.onHello(session, remote);
-        if (isSalvaging) {
-            endForSalvage(session);
-            return;
-        }
-        if (host.deliveries().isChangingUser()) {
-            session.fail(FaultCode.STOPPING, "the session restarts with a new login");
+        if (!pauses.isEmpty()) {
+            pauses.first().end(session);
             return;
         }
         admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
@@ -267,7 +295,9 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         host.peers().register(remote);
         discardBackfillsIfReplaced(remote.peerKey(), formerStore);
         host.deliveries().met(remote);
-        host.tombstones().onConnected(remote);
+        if (remote.isServer() && !host.access().serves(remote)) {
+            host.tombstones().onServerConnected(remote.tombstoneTtlHours());
+        }
     }
 
     @Override
@@ -309,18 +339,6 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             admission.penalize(remote.peerKey(), cause);
         }
         setLastError(session, cause);
-    }
-
-    /** While the store is being salvaged, there are no sessions. */
-    public void setSalvaging(boolean next) {
-        isSalvaging = next;
-        if (next) {
-            all().forEach(SessionRegistry::endForSalvage);
-        }
-    }
-
-    private static void endForSalvage(Session session) {
-        session.fail(FaultCode.BUSY, "this peer is salvaging its store");
     }
 
     /** Damaged data ends only the sessions that need it. */

@@ -27,9 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Access {
 
+    private enum Role {
+        DEVICE,
+        SERVER,
+        /** A server to the peers that dial it, and a device to the peers that it dials. */
+        REGIONAL_SERVER
+    }
+
     private final PeerKey self;
-    private final boolean isServer;
-    private boolean isRegional;
+    private Role role;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile Login login = Login.NONE;
     private volatile @Nullable VersionSigner signer;
@@ -37,23 +43,23 @@ public final class Access {
     /** @param isServer whether this peer is a server */
     public Access(PeerKey self, boolean isServer) {
         this.self = self;
-        this.isServer = isServer;
+        this.role = isServer ? Role.SERVER : Role.DEVICE;
     }
 
-    /**
-     * Whether this peer is a regional server: a server to the peers that dial it, and a device to those that it dials.
-     */
     public boolean isRegional() {
-        return isRegional;
+        return role == Role.REGIONAL_SERVER;
     }
 
     public void setRegional() {
-        isRegional = true;
+        if (isDevice()) {
+            throw new AssertionError("only a server can be regional");
+        }
+        role = Role.REGIONAL_SERVER;
     }
 
     /** Whether this peer has the role of a server towards the remote peer. */
     public boolean serves(RemotePeer remote) {
-        return isServer && !remote.isUpstream();
+        return !isDevice() && !remote.isUpstream();
     }
 
     public SyncScopes scopes() {
@@ -82,16 +88,16 @@ public final class Access {
 
     /** A regional server and its upstream have different authorities. */
     public boolean supportsSignedVersions(boolean towardUpstream) {
-        return isServer ? signer != null && !towardUpstream : keepsSignatures();
+        return isDevice() ? keepsSignatures() : signer != null && !towardUpstream;
     }
 
     public boolean isDevice() {
-        return !isServer;
+        return role == Role.DEVICE;
     }
 
     /** Whether this peer is a device with a login. A server signs for itself. */
     public boolean keepsSignatures() {
-        return !isServer && !login.authorities().isEmpty();
+        return isDevice() && !login.authorities().isEmpty();
     }
 
     /**
@@ -99,7 +105,7 @@ public final class Access {
      * it holds.
      */
     public Handover handover(RemotePeer remote) {
-        Permissions own = remote.checksLogin() && !isServer ? login.grant().permissions() : Permissions.ALL;
+        Permissions own = remote.checksLogin() && isDevice() ? login.grant().permissions() : Permissions.ALL;
         return new Handover(
                 own.write(),
                 remote.grant().permissions().write(),

@@ -11,15 +11,14 @@ import org.slf4j.Logger;
 public final class TombstoneTtl {
     private static final Logger log = Logs.of(TombstoneTtl.class);
 
-    private final boolean isServer;
     private long configuredHours;
     private boolean resurrects;
 
     /** The shortest time in any server's HELLO; also 0 before the first. */
     private long serverHours;
 
-    public TombstoneTtl(boolean isServer, long configuredHours) {
-        this.isServer = isServer;
+    public TombstoneTtl(long configuredHours) {
+
         this.configuredHours = configuredHours;
     }
 
@@ -49,10 +48,9 @@ public final class TombstoneTtl {
         return resurrects;
     }
 
-    public void onConnected(RemotePeer remote) {
-        long remoteHours = remote.tombstoneTtlHours();
-        boolean isOwnServer = remote.isServer() && (!isServer || remote.isUpstream());
-        if (isOwnServer && remoteHours > 0 && (serverHours == 0 || remoteHours < serverHours)) {
+    /** Applies the time in the HELLO of one of this peer's own servers. */
+    public void onServerConnected(long remoteHours) {
+        if (remoteHours > 0 && (serverHours == 0 || remoteHours < serverHours)) {
             serverHours = remoteHours;
             warnIfCapped();
         }

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -83,14 +84,20 @@ public final class Deliveries implements DeliveryStatus {
     /** No later commit has left this store. Unlimited while there is a session. */
     private volatile long exposedUpTo;
 
-    private boolean isChangingUser;
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
     private ObjLongConsumer<PeerKey> rollbackListener = (server, intactUpTo) -> {};
 
-    // These only ever become true.
-    private volatile boolean expectsUpstream;
-    private volatile boolean expectsRemotePeer;
-    private volatile boolean expectsServer;
+    /** Only ever moves to a later constant. */
+    private final AtomicReference<Destination> destination = new AtomicReference<>(Destination.NONE);
+
+    /** Where this store's changes are expected to go. Each constant includes the earlier ones. */
+    private enum Destination {
+        NONE,
+        REMOTE_PEER,
+        SERVER,
+        /** The upstream of a regional server, which also gets the changes of that server's devices. */
+        UPSTREAM
+    }
 
     /**
      * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them
@@ -114,9 +121,9 @@ public final class Deliveries implements DeliveryStatus {
         this.savedScopes = loadScopes(opened.image().snapshot());
         this.exposedUpTo = opened.commitId();
         List<Acknowledgement> saved = opened.acknowledgements();
-        expectsRemotePeer = !saved.isEmpty()
-                || !opened.tokens().isEmpty()
-                || opened.retained().count() > 0;
+        if (!saved.isEmpty() || !opened.tokens().isEmpty() || opened.retained().count() > 0) {
+            expectRemotePeer();
+        }
         for (Acknowledgement row : saved) {
             // What other peers wanted is not stored, so their acknowledgements prove nothing about a single document.
             if (row.isFormerServer()) {
@@ -144,13 +151,12 @@ public final class Deliveries implements DeliveryStatus {
 
     /** Any thread. This store listens, dials or subscribes, so its changes are meant to sync. */
     public void expectRemotePeer() {
-        expectsRemotePeer = true;
+        expect(Destination.REMOTE_PEER);
     }
 
     /** Any thread. This store has a server, even if it has not reached it yet. */
     public void expectServer() {
-        expectsServer = true;
-        expectsRemotePeer = true;
+        expect(Destination.SERVER);
     }
 
     /**
@@ -158,8 +164,15 @@ public final class Deliveries implements DeliveryStatus {
      * those on too.
      */
     public void expectUpstream() {
-        expectsUpstream = true;
-        expectServer();
+        expect(Destination.UPSTREAM);
+    }
+
+    private void expect(Destination least) {
+        destination.updateAndGet(known -> known.compareTo(least) < 0 ? least : known);
+    }
+
+    private boolean expects(Destination least) {
+        return least.compareTo(Objects.requireNonNull(destination.get())) <= 0;
     }
 
     /** Whether what the remote peer acknowledges can count as delivered. */
@@ -303,15 +316,14 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public boolean isExpected(String collection) {
-        return (!isServer || expectsUpstream)
-                && expectsRemotePeer
+        return expects(isServer ? Destination.UPSTREAM : Destination.REMOTE_PEER)
                 && DocumentKey.isUserCollection(collection)
                 && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY;
     }
 
     @Override
     public boolean answersForAllAuthors() {
-        return expectsUpstream;
+        return expects(Destination.UPSTREAM);
     }
 
     // An acknowledgement also passes the documents that are set aside. They are listed before it arrives, so read the
@@ -411,14 +423,14 @@ public final class Deliveries implements DeliveryStatus {
     /** Whether a change of the collection is delivered once a remote peer of this role has it. */
     public boolean endsAt(boolean server, String collection) {
         SyncScope scope = scopes.of(collection);
-        return scope.admits(server) && (server || !expectsServer || !scope.admits(true));
+        return scope.admits(server) && (server || !expects(Destination.SERVER) || !scope.admits(true));
     }
 
     // ---- servers that lose what they have acknowledged
 
     @Override
     public boolean endsAtServer(String collection) {
-        return isExpected(collection) && expectsServer && endsAt(true, collection);
+        return isExpected(collection) && expects(Destination.SERVER) && endsAt(true, collection);
     }
 
     @Override
@@ -444,15 +456,6 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     // ---- retained documents
-
-    /** Whether the store still shows the work of a former user, which no session may send under the new login. */
-    public boolean isChangingUser() {
-        return isChangingUser;
-    }
-
-    public void setChangingUser(boolean isChanging) {
-        isChangingUser = isChanging;
-    }
 
     /**
      * Drops retained copies that are delivered, in several commits if there are many.

@@ -106,9 +106,6 @@ public final class PeerProgress {
     private long sentBytes;
     private long receivedBytes;
 
-    /** Whether the stored row is out of date. */
-    private boolean isDirty;
-
     /** Creates the progress of a peer without a stored row. */
     PeerProgress(PeerRegistry registry, PeerKey key, StoreId storeId, Published now) {
         this.registry = registry;
@@ -124,18 +121,16 @@ public final class PeerProgress {
         progress.acknowledged = row.commit();
         progress.setAside = SetAside.load(row, opened);
         progress.lastReceivedMs = row.lastReceivedMs();
-        progress.isDirty = row.lastMetMs() == 0;
-        progress.lastSeenMs = progress.isDirty ? registry.clock().wallMs() : row.lastMetMs();
+        progress.lastSeenMs = row.lastMetMs();
+        if (row.lastMetMs() == 0) {
+            progress.lastSeenMs = registry.clock().wallMs();
+            registry.markUnsaved(progress);
+        }
         return progress;
     }
 
-    /** Returns the row to store, or null if it has not changed since the last call. */
-    @Nullable
-    Acknowledgement takeDirtyRow() {
-        if (!isDirty) {
-            return null;
-        }
-        isDirty = false;
+    /** Returns the row to store. */
+    Acknowledgement row() {
         return new Acknowledgement(
                 key.bytes(), storeId, isServer, acknowledged, lastReceivedMs, lastSeenMs, setAside.encode());
     }
@@ -177,7 +172,7 @@ public final class PeerProgress {
             setAside = setAside.withClock(registry.clock().monotonicMs() + clockOffsetMs);
         }
         lastSeenMs = registry.clock().wallMs();
-        isDirty = true;
+        registry.markUnsaved(this);
         registry.onProgressChanged(this);
     }
 
@@ -213,7 +208,7 @@ public final class PeerProgress {
     boolean checkExpired(long cutoffMs, long nowMs) {
         if (lastSeenMs > nowMs) {
             lastSeenMs = nowMs;
-            isDirty = true;
+            registry.markUnsaved(this);
         }
         boolean isRecentByItsClock = setAside.clockMs() > cutoffMs && setAside.clockMs() <= nowMs;
         return lastSeenMs <= cutoffMs && !isRecentByItsClock;
@@ -363,7 +358,7 @@ public final class PeerProgress {
     public void setSetAside(SetAside next) {
         if (!next.equals(setAside)) {
             setAside = next;
-            isDirty = true;
+            registry.markUnsaved(this);
             registry.onSetAsideChanged(this);
         }
     }

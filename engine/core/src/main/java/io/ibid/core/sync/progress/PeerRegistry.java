@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
@@ -60,6 +60,9 @@ public final class PeerRegistry {
 
     /** The peers whose status rows are out of date, including those that have expired. */
     private Set<PeerKey> staleStatus = new LinkedHashSet<>();
+
+    /** The peers whose stored rows are out of date. */
+    private final SortedMap<PeerKey, PeerProgress> unsaved = new TreeMap<>();
 
     private final SetAsideIndex setAside = new SetAsideIndex();
     private final Traffic traffic = new Traffic();
@@ -162,7 +165,7 @@ public final class PeerRegistry {
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
             // After a crash, only the stored acknowledgement shows that a server has lost what was evicted here.
-            save(byKey.values().stream().filter(PeerProgress::isServer));
+            save(PeerProgress::isServer);
         }
         if (commit.evicts() || commit.origin() != null) {
             forEachWithSetAside(peer -> peer.setSetAside(peer.setAside().after(commit, peer.storeId())));
@@ -192,6 +195,10 @@ public final class PeerRegistry {
     /** Has the next refresh of the status rebuild this peer's rows. Does not schedule one. */
     public void invalidateStatus(PeerKey peer) {
         staleStatus.add(peer);
+    }
+
+    public void invalidateAllStatus() {
+        staleStatus.addAll(byKey.keySet());
     }
 
     /** Returns the peers that were invalidated since the last call. */
@@ -323,14 +330,14 @@ public final class PeerRegistry {
     /** Queues the write of all progress that has changed. */
     public void save() {
         isSaveScheduled = false;
-        save(byKey.values().stream());
+        save(any -> true);
     }
 
-    private void save(Stream<PeerProgress> peers) {
-        write(peers.map(PeerProgress::takeDirtyRow)
-                .filter(Objects::nonNull)
-                .map(Acknowledgement::put)
-                .toList());
+    private void save(Predicate<PeerProgress> isDue) {
+        unsaved.values().removeIf(peer -> find(peer.key()) != peer); // the peer has expired
+        List<PeerProgress> due = unsaved.values().stream().filter(isDue).toList();
+        unsaved.values().removeIf(isDue);
+        write(due.stream().map(peer -> peer.row().put()).toList());
     }
 
     private void write(List<SidePut> puts) {
@@ -340,6 +347,10 @@ public final class PeerRegistry {
     }
 
     // ---- for PeerProgress
+
+    void markUnsaved(PeerProgress peer) {
+        unsaved.put(peer.key(), peer);
+    }
 
     void onProgressChanged(PeerProgress peer) {
         if (!isSaveScheduled) {

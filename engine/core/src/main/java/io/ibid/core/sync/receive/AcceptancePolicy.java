@@ -35,7 +35,6 @@ final class AcceptancePolicy implements Reception {
     private final Access access;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
-    private final boolean isServer;
     private final boolean resurrects;
     private final Set<ContentHash> skippedVersions;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
@@ -56,9 +55,9 @@ final class AcceptancePolicy implements Reception {
         remote = context.remote();
         verifier = host.verifier();
         skippedVersions = context.progress().skippedVersions();
-        isServer = access.serves(remote);
+
         resurrects = host.tombstones().resurrects() || remote.resurrects();
-        hasEverything = complete.contains(QueryKey.EVERYTHING);
+        hasEverything = access.serves(remote) && complete.contains(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : context.wanted()) {
             if (query.isUnfiltered() && complete.contains(QueryKey.of(query))) {
                 completeCollections.add(query.collection());
@@ -135,7 +134,7 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public Interest interest(String collection) {
-        if (isServer && DocumentKey.isUserCollection(collection)) {
+        if (access.serves(remote) && DocumentKey.isUserCollection(collection)) {
             return Interest.ALL;
         }
         List<SubscriptionQuery> subscribed = queries.getOrDefault(collection, List.of());
@@ -145,8 +144,7 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean isSettled(String collection) {
-        return completeCollections.contains(collection)
-                || (isServer && hasEverything && DocumentKey.isUserCollection(collection));
+        return completeCollections.contains(collection) || (hasEverything && DocumentKey.isUserCollection(collection));
     }
 
     @Override

@@ -29,26 +29,22 @@ final class Blocks {
     private long bytes;
     private int owners = 1;
 
-    /** How many blocks an earlier process has saved. Then there are no others. */
-    private final int restoredCount;
-
-    /** Whether the store has a copy. */
-    private boolean isSaved;
+    /** How many blocks have a copy in the store: none or all. Those of an earlier process are only there. */
+    private int savedCount;
 
     Blocks(StagingStorage.Allowance memory) {
         this.memory = memory;
         this.storage = memory.storage();
         this.id = storage.newSegmentId();
-        this.restoredCount = 0;
     }
 
     Blocks(StagingStorage storage, SavedSegment saved) {
         this.memory = storage.newAllowance();
         this.storage = storage;
         this.id = saved.id();
-        this.restoredCount = saved.blocks();
+        this.savedCount = saved.blocks();
         this.bytes = saved.bytes();
-        this.isSaved = true;
+
         storage.quota().add(bytes);
     }
 
@@ -57,11 +53,11 @@ final class Blocks {
     }
 
     boolean isSaved() {
-        return isSaved;
+        return savedCount > 0;
     }
 
     void markSaved() {
-        isSaved = true;
+        savedCount = size();
     }
 
     long bytes() {
@@ -69,7 +65,11 @@ final class Blocks {
     }
 
     int size() {
-        return inMemory.size() + spilledCount + restoredCount;
+        return isRestored() ? savedCount : inMemory.size() + spilledCount;
+    }
+
+    private boolean isRestored() {
+        return inMemory.isEmpty() && spilledCount == 0;
     }
 
     /**
@@ -92,7 +92,7 @@ final class Blocks {
     }
 
     byte[] read(int number) {
-        if (restoredCount > 0) {
+        if (isRestored()) {
             return storage.readSaved(id, number);
         }
         if (number < inMemory.size()) {
@@ -119,7 +119,7 @@ final class Blocks {
         }
         memory.release(inMemoryBytes);
         storage.quota().remove(bytes);
-        if (isSaved) {
+        if (isSaved()) {
             storage.removeSaved(SavedSegment.removals(id, size()));
         }
         for (long next = 0; next < spilledCount; ) {

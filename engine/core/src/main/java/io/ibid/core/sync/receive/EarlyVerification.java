@@ -16,8 +16,9 @@ import java.util.List;
 final class EarlyVerification {
     private final ReceiveContext context;
     private final Runnable onIdle;
-    private List<Message.Entry> waiting = new ArrayList<>();
-    private boolean isRunning;
+
+    /** The entries that are not verified yet. A worker has the first ones whenever there are any. */
+    private List<Message.Entry> unverified = new ArrayList<>();
 
     EarlyVerification(ReceiveContext context, Runnable onIdle) {
         this.context = context;
@@ -25,32 +26,31 @@ final class EarlyVerification {
     }
 
     boolean isRunning() {
-        return isRunning;
+        return !unverified.isEmpty();
     }
 
     void add(List<Message.Entry> entries) {
+        boolean wasRunning = isRunning();
         for (Message.Entry entry : entries) {
             if (entry.signature() != null
                     && !context.access().mayWrite(context.remote(), entry.key())
                     && entry.delta().complete()) {
-                waiting.add(entry);
+                unverified.add(entry);
             }
         }
-        if (!isRunning && !waiting.isEmpty()) {
+        if (!wasRunning && isRunning()) {
             start();
         }
     }
 
     private void start() {
-        List<Message.Entry> entries = waiting;
-        waiting = new ArrayList<>();
-        isRunning = true;
+        List<Message.Entry> entries = List.copyOf(unverified);
         List<PeerKey> authorities = context.access().login().authorities();
         Published snapshot = context.published();
         context.scan(
                 snapshot, () -> entries.stream().allMatch(entry -> verify(entry, snapshot, authorities)), ignored -> {
-                    isRunning = false;
-                    if (waiting.isEmpty()) {
+                    unverified = new ArrayList<>(unverified.subList(entries.size(), unverified.size()));
+                    if (unverified.isEmpty()) {
                         onIdle.run();
                     } else {
                         start();

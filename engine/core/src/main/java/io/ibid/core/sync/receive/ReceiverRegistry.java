@@ -19,7 +19,9 @@ import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -38,8 +40,8 @@ public final class ReceiverRegistry {
     /** By sender. There is mostly one session, and two while a link is half open. */
     private final SortedMap<StoreId, List<SessionContext>> sessions = new TreeMap<>();
 
-    /** The sender of each write in flight. A write may outlast its session. */
-    private final List<StoreId> writing = new ArrayList<>();
+    /** The writers that have a write in flight, each with its sender. A write may outlast its session. */
+    private final Map<UnitWriter, StoreId> writing = new LinkedHashMap<>();
 
     /** The sender of each progressive batch among those. */
     private final List<StoreId> batches = new ArrayList<>();
@@ -123,17 +125,23 @@ public final class ReceiverRegistry {
 
     // ---- writes in flight
 
-    void writeStarted(StoreId sender) {
-        writing.add(sender);
+    void writeStarted(UnitWriter writer, StoreId sender) {
+        if (writing.put(writer, sender) != null) {
+            throw new AssertionError("a session with " + sender + " has a second write in flight");
+        }
     }
 
-    void writeEnded(StoreId sender) {
-        writing.remove(sender);
+    void writeEnded(UnitWriter writer) {
+        writing.remove(writer);
+    }
+
+    boolean isWriting(UnitWriter writer) {
+        return writing.containsKey(writer);
     }
 
     /** Whether changes of this sender are being committed, for a running or an ended session. */
     public boolean isApplying(StoreId sender) {
-        return writing.contains(sender);
+        return writing.containsValue(sender);
     }
 
     void batchStarted(StoreId sender) {

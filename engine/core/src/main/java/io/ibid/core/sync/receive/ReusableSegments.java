@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe:
@@ -47,10 +48,9 @@ final class ReusableSegments {
     private final SortedMap<Integer, Segment> runs = new TreeMap<>();
 
     private final List<Segment> partialEntries = new ArrayList<>(0);
-    /** The {@link #partialEntries} once they are read. */
-    private List<Partial> partials = List.of();
 
-    private boolean isOffered;
+    /** The {@link #partialEntries} as STAGED has named them; null unless STAGED is sent and its transfer is unfinished. */
+    private @Nullable List<Partial> offered;
 
     ReusableSegments(ReceiveContext context) {
         this.context = context;
@@ -85,12 +85,12 @@ final class ReusableSegments {
                         discard(); // unreadable, and would end the next session too
                     }
                     context.continueWith(task, description -> {
-                        partials = description.partials;
-                        List<ContentHash> pieces = partials.stream()
+                        offered = description.partials;
+                        List<ContentHash> pieces = description.partials.stream()
                                 .flatMap(entry -> entry.pieces.stream())
                                 .map(Piece::hash)
                                 .toList();
-                        isOffered = true;
+
                         context.session().send(new Message.Staged(description.runs, pieces));
                         then.run();
                     });
@@ -109,7 +109,11 @@ final class ReusableSegments {
 
     /** Whether this session continues a transfer, and has not finished it. */
     boolean isOffered() {
-        return isOffered;
+        return offered != null;
+    }
+
+    private List<Partial> partials() {
+        return offered == null ? List.of() : offered;
     }
 
     /** Removes and returns the segment that a REUSE names. */
@@ -124,7 +128,7 @@ final class ReusableSegments {
     /** The bytes of the piece that a REUSE names. */
     ByteReader takePiece(int index) {
         int rest = index;
-        for (Partial partial : partials) {
+        for (Partial partial : partials()) {
             if (rest >= 0 && rest < partial.pieces.size() && !partial.used.get(rest)) {
                 partial.used.set(rest);
                 Piece piece = partial.pieces.get(rest);
@@ -146,7 +150,7 @@ final class ReusableSegments {
      * and is freed.
      */
     List<Segment> shareUnused() {
-        for (Partial partial : partials) {
+        for (Partial partial : partials()) {
             if (2 * partial.used.cardinality() >= partial.pieces.size() && partialEntries.remove(partial.segment)) {
                 partial.segment.discard();
             }
@@ -159,9 +163,8 @@ final class ReusableSegments {
     void discard() {
         partialEntries.forEach(Segment::discard);
         runs.values().forEach(Segment::discard);
-        partials = List.of();
+        offered = null;
         partialEntries.clear();
         runs.clear();
-        isOffered = false;
     }
 }

@@ -46,7 +46,9 @@ final class StagingStorage {
     private final StagedBlock.Encoder encoder = new StagedBlock.Encoder();
     private final Queue<Write> writes = new ArrayDeque<>();
 
-    private boolean isWriting;
+    /** The write that a worker has, or that waits for its retry; null for none. */
+    private @Nullable Write running;
+
     /** Whether the last attempt has failed, so that a full disk causes one warning. */
     private boolean isFailing;
 
@@ -107,10 +109,9 @@ final class StagingStorage {
     }
 
     private void startNextWrite() {
-        Write write = isWriting ? null : writes.poll();
-        if (write != null) {
-            isWriting = true;
-            attempt(write, 0);
+        if (running == null && !writes.isEmpty()) {
+            running = writes.remove();
+            attempt(running, 0);
         }
     }
 
@@ -124,7 +125,7 @@ final class StagingStorage {
                 timers.after(StorageRetry.DELAY_MS, () -> attempt(write, failures + 1));
                 return;
             }
-            isWriting = false;
+            running = null;
             write.done.accept(failure);
             startNextWrite();
         });

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
@@ -37,7 +38,7 @@ final class TokenTracker {
     /** The newest token, if it is not on disk yet. */
     private @Nullable ResumeToken unsaved;
 
-    private boolean isSaveScheduled;
+    private final CoalescingTimer saveTimer;
 
     /** The complete queries of the token on disk. */
     private SortedSet<QueryKey> savedQueries = Collections.emptySortedSet();
@@ -56,6 +57,10 @@ final class TokenTracker {
 
     TokenTracker(ReceiveContext context) {
         this.context = context;
+        this.saveTimer = new CoalescingTimer(context.env().timers(), () -> {
+            SyncThreshold.TOKEN_SAVE_MS.expired();
+            save();
+        });
     }
 
     /** Starts from the token that an earlier session of this process has left, or else from the stored one. */
@@ -277,13 +282,8 @@ final class TokenTracker {
         if (token.commit() > 0 && !savedQueries.containsAll(token.complete())) {
             // Without it, the next session would request everything that these queries select.
             save();
-        } else if (!isSaveScheduled) {
-            isSaveScheduled = true;
-            context.env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), () -> {
-                SyncThreshold.TOKEN_SAVE_MS.expired();
-                isSaveScheduled = false;
-                save();
-            });
+        } else {
+            saveTimer.schedule(SyncThreshold.TOKEN_SAVE_MS.startTimer());
         }
     }
 

@@ -16,7 +16,6 @@ final class UnitWriter {
     private final EvictionReporter evictions;
     private final IncomingSetAside setAside;
 
-    private boolean isBusy;
     private long lastCommitWallMs;
     private long causalGaps;
 
@@ -28,7 +27,7 @@ final class UnitWriter {
 
     /** Whether a write is in flight. It may outlast the session. */
     boolean isBusy() {
-        return isBusy;
+        return context.registry().isWriting(this);
     }
 
     /**
@@ -49,14 +48,10 @@ final class UnitWriter {
 
     /** Calls {@code done} once the outcome is durable and published, even if the session has ended by then. */
     void submit(StagedUnit unit, Decision decision, Consumer<Decided> done) {
-        if (isBusy) {
-            throw new AssertionError("a second write in flight: " + context.session());
-        }
-        isBusy = true;
-        context.registry().writeStarted(context.sender());
+
+        context.registry().writeStarted(this, context.sender());
         context.submit(decision, unit.stagedBytes(), decided -> {
-            isBusy = false;
-            context.registry().writeEnded(context.sender());
+            context.registry().writeEnded(this);
             if (decided instanceof Decided.Committed) {
                 lastCommitWallMs = context.wallMs();
                 causalGaps += unit.causalGaps();

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ final class IndexedBackfill {
 
     private sealed interface Phase {}
 
+    /** The lane has not scanned yet, so the collections are not chosen. */
+    private record Planning() implements Phase {}
+
     private record Asking() implements Phase {}
 
     private record Listing() implements Phase {}
@@ -51,34 +55,33 @@ final class IndexedBackfill {
 
     private final SendContext context;
     private final HeldInquiry.Candidates candidates;
-    private final SortedMap<String, List<SubscriptionQuery>> queries;
+    private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
     /** The listing reads it off the loop. */
-    private volatile Phase phase = new Asking();
+    private volatile Phase phase = new Planning();
 
-    private IndexedBackfill(
-            SendContext context,
-            HeldInquiry.Candidates candidates,
-            SortedMap<String, List<SubscriptionQuery>> queries) {
+    IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates) {
         this.context = context;
         this.candidates = candidates;
-        this.queries = queries;
     }
 
-    /** Returns null if no collection of the lane is large and has an index for each of its subscriptions. */
-    static @Nullable IndexedBackfill start(
-            SendContext context,
-            LaneSubscriptions subscriptions,
-            HeldInquiry.Candidates candidates,
-            Published snapshot) {
+    /**
+     * Chooses the collections at the first call. Returns false if no collection of the lane is large and has an index
+     * for each of its subscriptions.
+     */
+    boolean plan(LaneSubscriptions subscriptions, Published snapshot) {
+        if (!(phase instanceof Planning)) {
+            return true;
+        }
+        phase = new Asking();
         Source source = snapshot.source(ReadSettings.SHOWN);
-        SortedMap<String, List<SubscriptionQuery>> queries = subscriptions.unpinnedQueries();
+        queries.putAll(subscriptions.unpinnedQueries());
         queries.entrySet()
                 .removeIf(entry -> !entry.getValue().stream().allMatch(query -> query.mayUse(source.indexes()))
                         || !context.access().isInScope(context.remote(), entry.getKey())
                         || !SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(source.count(entry.getKey())));
         queries.keySet().forEach(candidates::requestFilter);
-        return queries.isEmpty() ? null : new IndexedBackfill(context, candidates, queries);
+        return !queries.isEmpty();
     }
 
     /** Returns the shortlist, or null while the lane must wait. The end of the wait wakes the pump. */
@@ -96,7 +99,7 @@ final class IndexedBackfill {
     }
 
     boolean isWaiting() {
-        return !(phase instanceof Ready);
+        return !(phase instanceof Planning || phase instanceof Ready);
     }
 
     /** Returns the shortlist's memory to the quota, or cancels a listing that has not begun. */

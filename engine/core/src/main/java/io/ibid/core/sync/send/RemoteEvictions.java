@@ -14,12 +14,9 @@ import java.util.TreeSet;
 final class RemoteEvictions {
     private final Set<DocumentKey> documents = new TreeSet<>();
 
-    /** Whether there were too many to remember, so that any document may have been evicted. */
-    private boolean hasOverflowed;
-
     private long lastForget;
-    /** Whether a report has arrived since the last CUT. */
-    private boolean awaitsCut;
+    /** The last FORGET that a CUT has confirmed; 0 stands for the list in RESUME. */
+    private long confirmedForget = -1;
 
     /** Accepts the number of a FORGET, which must be the next one. */
     void advanceTo(long forget) {
@@ -31,28 +28,27 @@ final class RemoteEvictions {
 
     /** The remote peer reports further evictions only after a CUT has confirmed these. */
     boolean awaitsCut() {
-        return awaitsCut;
+        return !documents.isEmpty() && confirmedForget < lastForget;
     }
 
     /** Returns the number of the last FORGET, for a CUT. */
     long confirm() {
-        awaitsCut = false;
+        confirmedForget = lastForget;
         return lastForget;
     }
 
     void add(DocumentKey key) {
-        awaitsCut = true;
-        if (hasOverflowed) {
-            return;
-        }
-        documents.add(key);
-        if (SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(documents.size())) {
-            hasOverflowed = true;
-            documents.clear();
+        if (!hasOverflowed()) {
+            documents.add(key);
         }
     }
 
+    /** Whether there were too many evictions to remember, so that any document may have been evicted. */
+    private boolean hasOverflowed() {
+        return SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(documents.size());
+    }
+
     boolean mayContain(DocumentKey key) {
-        return hasOverflowed || documents.contains(key);
+        return hasOverflowed() || documents.contains(key);
     }
 }

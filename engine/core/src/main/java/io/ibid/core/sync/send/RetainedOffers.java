@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.image.LoginTable;
@@ -77,7 +78,7 @@ final class RetainedOffers {
 
     private long askedBytes;
     private long retryMs = FIRST_RETRY_MS;
-    private boolean isRetryScheduled;
+    private final CoalescingTimer retryTimer;
 
     private enum Scan {
         /** There may be entries after the position. */
@@ -111,6 +112,8 @@ final class RetainedOffers {
         this.deliveries = deliveries;
         this.remote = context.remote();
         this.lanes = lanes;
+        this.retryTimer =
+                new CoalescingTimer(context.timers(), () -> context.session().event(this::retry));
     }
 
     /** Called after a commit that has evicted documents, and may have retained some. */
@@ -335,13 +338,10 @@ final class RetainedOffers {
      * peer may read.
      */
     private void scheduleRetry() {
-        long documents = remote.isServer() && !isRetryScheduled ? toRetry().count() : 0;
+        long documents =
+                remote.isServer() && !retryTimer.isPending() ? toRetry().count() : 0;
         if (documents > 0) {
-            isRetryScheduled = true;
-            context.timers()
-                    .after(
-                            Math.max(retryMs, documents * RETRY_MS_PER_DOCUMENT),
-                            () -> context.session().event(this::retry));
+            retryTimer.schedule(Math.max(retryMs, documents * RETRY_MS_PER_DOCUMENT));
             retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
         }
     }
@@ -355,7 +355,7 @@ final class RetainedOffers {
     }
 
     private void retry() {
-        isRetryScheduled = false;
+
         toRetry().forEach(key -> queued.putIfAbsent(key, Step.START));
         context.wake().run();
     }

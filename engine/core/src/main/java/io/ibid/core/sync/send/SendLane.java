@@ -52,11 +52,8 @@ final class SendLane {
      */
     private long oldestTombstoneHour;
 
-    /** Set from the first step of a backfill that can use indexes, until its scan has passed the shortlist. */
+    /** Set when the lane is rewound to commit 0, until no index helps or the scan has passed the shortlist. */
     private @Nullable IndexedBackfill indexed;
-
-    /** Whether the lane was rewound to commit 0, and has not scanned since. */
-    private boolean isAtStart;
 
     SendLane(SendContext context, SendStream stream) {
         this.context = context;
@@ -115,7 +112,7 @@ final class SendLane {
             seek(since, null);
         }
         dropShortlist(); // the subscriptions may have changed
-        isAtStart = commit == 0;
+        indexed = commit == 0 ? new IndexedBackfill(context, candidates) : null;
         stream.discardCheckpoints();
     }
 
@@ -157,7 +154,7 @@ final class SendLane {
         candidates.onCut();
         seek(head, null);
         dropShortlist();
-        isAtStart = false;
+
         oldestTombstoneHour = 0;
         checked = null;
         if (queuedDocuments() == 0) {
@@ -339,9 +336,8 @@ final class SendLane {
         if (subscriptions.isEmpty()) {
             return true;
         }
-        if (isAtStart) {
-            isAtStart = false;
-            indexed = IndexedBackfill.start(context, subscriptions, candidates, snapshot);
+        if (indexed != null && !indexed.plan(subscriptions, snapshot)) {
+            dropShortlist();
         }
         if (indexed != null) {
             Shortlist shortlist = indexed.poll(snapshot);

@@ -47,6 +47,15 @@ final class SendStream {
         DIGEST_IF_LAZY
     }
 
+    /** Whether the lane sends changes or only their digests. */
+    private enum Push {
+        EAGER,
+        /** The lane is eager, but the remote peer probably gets the changes of this unit from another sender. */
+        DIGESTS_UNTIL_CUT,
+        /** The remote peer has asked for digests with MODE. */
+        LAZY
+    }
+
     private final int number;
     private final SendContext context;
     private final Supplier<SortedMap<String, Long>> tagChanges;
@@ -66,10 +75,8 @@ final class SendStream {
      */
     private boolean isCatchingUp;
 
-    /** The remote peer's last MODE. Only the live lane can be lazy. */
-    private boolean isLazy;
-
-    private boolean sendsDigestsUntilCut;
+    /** Only the live lane can be other than eager. */
+    private Push push = Push.EAGER;
 
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable RecentShapes shapes;
@@ -107,15 +114,15 @@ final class SendStream {
     }
 
     void on(Message.Mode mode) {
-        isLazy = mode.isLazy();
+        push = mode.isLazy() ? Push.LAZY : Push.EAGER;
     }
 
     void sendDigestsUntilCut() {
-        sendsDigestsUntilCut = true;
+        push = isLazy() ? push : Push.DIGESTS_UNTIL_CUT;
     }
 
     boolean isLazy() {
-        return isLazy;
+        return push == Push.LAZY;
     }
 
     // ---- entries
@@ -125,7 +132,7 @@ final class SendStream {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
         if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
-            handOver(record, base, (isLazy || sendsDigestsUntilCut) && delivery == Delivery.DIGEST_IF_LAZY);
+            handOver(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT tells that it is withheld, and its ACK clears it
         }
@@ -451,7 +458,7 @@ final class SendStream {
             context.repairs().onCut();
         }
         isCatchingUp = false;
-        sendsDigestsUntilCut = false;
+        push = isLazy() ? push : Push.EAGER;
         documentsSinceCut = 0;
         bytesSinceCut = 0;
         shapes = null;

@@ -50,6 +50,15 @@ final class SendUnit {
         }
     }
 
+    /** What a unit closes. Each constant includes the earlier ones. */
+    private enum Extent {
+        LIVE_LANE,
+        /** Until the ACK, the remote peer lacks documents that are older than its last ACK. */
+        BACKFILL,
+        /** The backfill carries a collection that a sync scope has withheld. */
+        REOPENED_COLLECTION
+    }
+
     private Phase phase = Phase.OPEN;
 
     /** The commit of the last CUT, or of the resume token before the first CUT. Never decreases. */
@@ -71,8 +80,8 @@ final class SendUnit {
 
     // What the unit in flight completes. Until its ACK the remote peer lacks documents that are older than its last
     // ACK.
-    private boolean closesBackfill;
-    private boolean closesReopenedCollection;
+    /** What the CUTs of the unit in flight have closed. */
+    private Extent extent = Extent.LIVE_LANE;
 
     /** How often NEED has named each document of the unit in flight, and the sum. */
     private final Map<DocumentKey, Integer> needsByDocument = new TreeMap<>();
@@ -111,8 +120,11 @@ final class SendUnit {
         lastCut = cut.commit();
         lastCutAtMs = nowMs;
         lastCutSequence = cut.sequence();
-        closesBackfill |= cut.backfillLane() != 0;
-        closesReopenedCollection |= closesReopened;
+        if (closesReopened) {
+            extent = Extent.REOPENED_COLLECTION;
+        } else if (cut.backfillLane() != 0 && extent == Extent.LIVE_LANE) {
+            extent = Extent.BACKFILL;
+        }
     }
 
     /** A lane continues from a checkpoint, so NEED may name entries that an earlier session has sent. */
@@ -127,8 +139,7 @@ final class SendUnit {
         }
         phase = phase.transitionTo(Phase.OPEN, this);
         acknowledged = lastCut;
-        closesBackfill = false;
-        closesReopenedCollection = false;
+        extent = Extent.LIVE_LANE;
         needsByDocument.clear();
         needs = 0;
     }
@@ -177,7 +188,7 @@ final class SendUnit {
     }
 
     boolean closesReopenedCollection() {
-        return closesReopenedCollection;
+        return extent == Extent.REOPENED_COLLECTION;
     }
 
     long head() {
@@ -201,7 +212,7 @@ final class SendUnit {
      * it.
      */
     long syncedUpTo() {
-        if (closesBackfill) {
+        if (extent != Extent.LIVE_LANE) {
             return 0;
         }
         return lastNews <= acknowledged ? head : acknowledged;

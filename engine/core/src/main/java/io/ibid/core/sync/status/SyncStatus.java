@@ -92,7 +92,6 @@ public final class SyncStatus {
     // Loop only: the entry of every known peer, and the newest open session of those that have one.
     private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
     private final SortedMap<PeerKey, Session> open = new TreeMap<>();
-    private boolean wasRunning;
 
     private volatile Snapshot snapshot;
     private volatile boolean usesMilliseconds;
@@ -125,10 +124,7 @@ public final class SyncStatus {
 
     /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
     public void refresh() {
-        if (connections.isRunning() != wasRunning) {
-            wasRunning = connections.isRunning();
-            entries.keySet().forEach(host.peers()::invalidateStatus);
-        }
+
         host.peers().takeStaleStatus().forEach(this::refreshEntry);
         snapshot = new Snapshot(
                 List.copyOf(entries.values()),
