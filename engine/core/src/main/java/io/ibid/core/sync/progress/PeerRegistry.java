@@ -118,6 +118,9 @@ public final class PeerRegistry {
     }
 
     private void countStore(StoreId store, int change) {
+        if (peersByStore.getOrDefault(store, 0) + change < 0) {
+            throw new AssertionError("no known peer has the store " + store);
+        }
         peersByStore.merge(store, change, (before, added) -> before + added == 0 ? null : before + added);
     }
 

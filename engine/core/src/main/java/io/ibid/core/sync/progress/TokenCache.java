@@ -47,8 +47,11 @@ public final class TokenCache {
             return;
         }
         for (QueryKey query : token.complete()) {
-            if (completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added) == null) {
+            Integer tokens = completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added);
+            if (tokens == null) {
                 onceComplete.add(query);
+            } else if (tokens < 0) {
+                throw new AssertionError("no cached token has completed the query " + query);
             }
         }
     }

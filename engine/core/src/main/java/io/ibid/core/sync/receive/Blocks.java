@@ -77,6 +77,9 @@ final class Blocks {
      *     up
      */
     void add(byte[] block, Supplier<Batch> spill) {
+        if (owners != 1 || isSaved()) {
+            throw new AssertionError("the staged blocks " + id + " grow although they are shared, saved or freed");
+        }
         bytes += block.length;
         storage.quota().add(block.length);
         if (spilledCount == 0 && memory.tryReserve(block.length)) {
@@ -106,6 +109,9 @@ final class Blocks {
     }
 
     void retain() {
+        if (owners == 0) {
+            throw new AssertionError("the staged blocks " + id + " are shared after they were freed");
+        }
         owners++;
     }
 

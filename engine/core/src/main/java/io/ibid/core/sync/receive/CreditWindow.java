@@ -40,6 +40,9 @@ final class CreditWindow {
 
     /** Raises the credit and returns the new total, or returns 0 if that is not worth a message yet. */
     long grant() {
+        if (received > granted) {
+            throw new AssertionError("credit is granted to a sender that has exceeded " + granted + " bytes");
+        }
         long total = staged + windowBytes;
         if (received == 0 || granted - received >= windowBytes / 2 || total <= granted + windowBytes / 4) {
             return 0;

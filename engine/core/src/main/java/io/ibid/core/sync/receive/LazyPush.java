@@ -141,6 +141,9 @@ final class LazyPush {
         group.eager.remove(this);
         group.lazy.remove(this);
         (next == Mode.LAZY ? group.lazy : group.eager).add(this);
+        if (group.eager.isEmpty()) {
+            throw new AssertionError("the last eager session has turned lazy: " + context.session());
+        }
         context.session().send(new Message.Mode(next == Mode.LAZY));
     }
 

@@ -100,7 +100,9 @@ public final class ReceiverRegistry {
      */
     void sessionEnded(StoreId sender, SessionContext session, InterruptedTransfer transfer) {
         List<SessionContext> running = sessionsWith(sender);
-        running.remove(session);
+        if (!running.remove(session)) {
+            throw new AssertionError("a session with " + sender + " has ended twice");
+        }
         if (running.isEmpty()) {
             sessions.remove(sender);
             interrupted.keep(sender, transfer);
@@ -132,7 +134,9 @@ public final class ReceiverRegistry {
     }
 
     void writeEnded(UnitWriter writer) {
-        writing.remove(writer);
+        if (writing.remove(writer) == null) {
+            throw new AssertionError("a write has ended that never started");
+        }
     }
 
     boolean isWriting(UnitWriter writer) {
@@ -150,7 +154,9 @@ public final class ReceiverRegistry {
 
     /** @param isLost whether its session has ended without applying it, so that the checkpoint of its lane is untrue */
     void batchEnded(StoreId sender, boolean isLost) {
-        batches.remove(sender);
+        if (!batches.remove(sender)) {
+            throw new AssertionError("no progressive batch of " + sender + " is in flight");
+        }
         if (isLost) {
             interrupted.restartBackfills();
         }

@@ -183,6 +183,9 @@ final class Staging {
         }
         sealed.subList(0, taken.size()).clear();
         taken.forEach(segment -> sealedBytes -= segment.bytes());
+        if (sealedBytes < 0 || (sealed.isEmpty() && sealedBytes != 0)) {
+            throw new AssertionError(sealed.size() + " staged segments are counted as " + sealedBytes + " bytes");
+        }
         return taken;
     }
 

@@ -197,6 +197,10 @@ final class StagingStorage {
         }
 
         void release(long reserved) {
+            if (reserved > bytes) {
+                throw new AssertionError(
+                        "a session releases " + reserved + " bytes of memory, but has staged " + bytes);
+            }
             bytes -= reserved;
             memory.release(reserved);
         }

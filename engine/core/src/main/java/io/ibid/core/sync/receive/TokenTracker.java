@@ -295,6 +295,9 @@ final class TokenTracker {
     }
 
     private void setCurrent(@Nullable ResumeToken token) {
+        if (token != null && current != null && token.commit() < current.commit()) {
+            throw new AssertionError("the resume token cannot go back to commit " + token.commit() + ": " + this);
+        }
         current = token == null ? null : dropParkedIfEvicted(token, token);
         context.progress().setToken(context.remote(), current);
     }
@@ -302,6 +305,10 @@ final class TokenTracker {
     private void save() {
         ResumeToken token = unsaved;
         if (token != null && !context.session().isEnded()) {
+            if (current == null || token.commit() > current.commit()) {
+                throw new AssertionError(
+                        "a token of commit " + token.commit() + " would be stored ahead of its data: " + this);
+            }
             advanceSaved(token);
             List<SidePut> puts = List.of(SidePut.token(context.sender(), token.encode()));
             context.submit(head -> head.beside(puts), 0, ignored -> {});

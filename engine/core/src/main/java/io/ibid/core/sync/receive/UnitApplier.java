@@ -288,6 +288,10 @@ final class UnitApplier {
     /** @param wasRedundant whether the unit had changes, and we knew all of them already */
     private void acknowledge(ClosedUnit unit, boolean wasRedundant) {
         Message.Cut cut = unit.cut;
+        ResumeToken token = tokens.current();
+        if (token == null || token.commit() != cut.commit()) {
+            throw new AssertionError("an ACK would pass the resume token: " + context.session());
+        }
         clearCut(unit, Phase.DURABLE);
         lanes.discardUnit();
         evictions.confirm(cut.forgetSeen());

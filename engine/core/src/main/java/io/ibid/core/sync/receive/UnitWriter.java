@@ -37,6 +37,9 @@ final class UnitWriter {
      * @param token stored in the same commit
      */
     StagedUnit prepare(List<Segment> segments, long forgetSeen, ResumeToken token) {
+        if (!Segment.areFlushed(segments)) {
+            throw new AssertionError("the writer would read changes that are not staged yet: " + context.session());
+        }
         return new StagedUnit(
                 context.remote(),
                 new AcceptancePolicy(context),

@@ -242,6 +242,9 @@ final class EntryBuffer {
 
     /** A CHUNK takes so many of the {@link #sendableBytes} from the {@link LaneWriter}. */
     void onTaken(int bytes) {
+        if (bytes > sendableBytes()) {
+            throw new AssertionError("a CHUNK would overtake a REUSE, or the end of lane " + lane);
+        }
         start += bytes;
     }
 

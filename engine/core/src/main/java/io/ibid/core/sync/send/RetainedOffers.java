@@ -105,7 +105,13 @@ final class RetainedOffers {
      * @param copies those that were offered: a later eviction of the document replaces one
      * @param isOfOthers whether none of them is the present user's
      */
-    private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {}
+    private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {
+        Offer {
+            if (copies.isEmpty() || step == Step.START || step == Step.COPY_IF_SELECTED) {
+                throw new AssertionError("an offer of " + copies.size() + " copies cannot be sent as " + step);
+            }
+        }
+    }
 
     RetainedOffers(SendContext context, SendLanes lanes, Deliveries deliveries) {
         this.context = context;
@@ -280,6 +286,9 @@ final class RetainedOffers {
     }
 
     void onCut() {
+        if (!queued.isEmpty() || scan == Scan.BEHIND) {
+            throw new AssertionError("a CUT has passed retained copies that were not offered: " + context.session());
+        }
         closed.putAll(open);
         open.clear();
         askedBytes = 0;

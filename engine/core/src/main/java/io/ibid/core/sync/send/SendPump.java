@@ -385,6 +385,13 @@ final class SendPump {
         if (departures.hasUnchecked() || inquiry.isPending() || !lanes.live().isDrained()) {
             throw new AssertionError("a CUT would pass unsent changes: " + session);
         }
+        if (backfill != null
+                && (!backfill.isDrained() || backfill.subscriptions().isReconciling())) {
+            throw new AssertionError("a CUT would complete the unfinished lane " + backfill + ": " + session);
+        }
+        if (context.setAside().isSaving()) {
+            throw new AssertionError("a CUT would pass a document that is set aside only in memory: " + session);
+        }
         long head = snapshot.commitId();
         Message.Cut cut = new Message.Cut(
                 head,

@@ -422,6 +422,10 @@ final class SendStream {
         if (buffer.sendableBytes() > 0) {
             sendChunk(snapshot);
         } else {
+            if (!context.staging().awaitsCut()) {
+                throw new AssertionError(
+                        "a REUSE would name changes that the remote peer may have freed: " + context.staging());
+            }
             EntryBuffer.Reference staged = buffer.takeReference();
             context.session().send(new Message.Reuse(number, staged.isPiece(), staged.index(), snapshot.commitId()));
         }
@@ -429,6 +433,10 @@ final class SendStream {
 
     private void sendChunk(Published snapshot) {
         int length = (int) Math.min(Math.min(buffer.sendableBytes(), chunkBytes), allowance());
+        if (length <= 0 || length > credit()) {
+            throw new AssertionError(
+                    "a CHUNK of " + length + " bytes on lane " + number + ", whose credit is " + credit());
+        }
         buffer.onTaken(length);
         boolean isPaced = isPaced();
         sentBytes += length;

@@ -113,7 +113,7 @@ final class SendUnit {
     // ---- CUT, ACK and NEED
 
     void onCut(Message.Cut cut, boolean closesReopened, long nowMs) {
-        if (cut.commit() < lastCut) {
+        if (cut.commit() < lastCut || cut.sequence() < lastCutSequence) {
             throw new AssertionError("a CUT cannot go back to commit " + cut.commit() + ": " + this);
         }
         phase = phase.transitionTo(Phase.AWAITING_ANSWER, this);

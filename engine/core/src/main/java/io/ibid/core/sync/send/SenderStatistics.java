@@ -43,6 +43,9 @@ public final class SenderStatistics {
     }
 
     void onAck() {
+        if (closedDocuments > unacknowledgedDocuments || closedBytes > unacknowledgedBytes) {
+            throw new AssertionError("an ACK covers more than was sent: " + closedDocuments + " documents");
+        }
         unacknowledgedDocuments -= closedDocuments;
         unacknowledgedBytes -= closedBytes;
         closedDocuments = 0;

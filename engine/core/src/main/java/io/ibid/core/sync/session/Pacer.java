@@ -219,6 +219,9 @@ final class Pacer {
         if (isDue || (unprobed > 0 && allowance() == 0)) {
             probe();
         }
+        if (arrivedBytes > probedBytes || (probes.isEmpty() && allowance() == 0)) {
+            throw new AssertionError("no probe will reopen the window: " + this);
+        }
     }
 
     private void probe() {

@@ -22,6 +22,9 @@ public final class ShortlistQuota {
     }
 
     public void release(int count) {
+        if (count > documents) {
+            throw new AssertionError("a shortlist of " + count + " documents was released twice");
+        }
         documents -= count;
     }
 }
