@@ -7,6 +7,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -87,7 +88,7 @@ public final class ProgressiveSync {
         if (from.equals(phase.sender()) && phase instanceof Phase.Receiving) {
             Timers.Timer timeout = timers.after(SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.startTimer(), () -> {
                 SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.expired();
-                end(from);
+                end(Objects.requireNonNull(phase.sender())); // a restored store may have replaced the sender
             });
             transitionTo(new Phase.AwaitingSender(from, timeout));
         }

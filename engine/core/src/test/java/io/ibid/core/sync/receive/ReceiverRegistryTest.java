@@ -106,6 +106,14 @@ class ReceiverRegistryTest {
     }
 
     @Test
+    void the_wait_for_a_restored_sender_ends_if_its_new_store_stays_away() {
+        progressive.start(SENDER, List.of());
+        registry.onStoreReplaced(SENDER, new StoreId(3, 4));
+        runningTimers.getFirst().run();
+        assertThat(calls).containsExactly("progressive sync ended");
+    }
+
+    @Test
     void the_session_that_reports_what_is_held_ends_the_other() {
         registry.sessionStarted(SENDER, older);
         registry.sessionStarted(SENDER, newer);
