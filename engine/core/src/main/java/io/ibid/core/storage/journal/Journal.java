@@ -16,30 +16,31 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries in the order in which they were appended, each durable after a later {@link #sync}.
+ * A write-ahead log. Entries keep the order in which they were appended, and each is durable after a later
+ * {@link #sync}.
  *
- * <p>They gather in memory, and a sync writes and forces all of them at once; meanwhile nobody else touches the file,
- * which would make the disk slower. Entries that have found their {@link Home} for good are not needed any more, and
- * their file is written again from its beginning.
+ * <p>Entries gather in memory, and a sync writes and fsyncs all of them at once. No other thread touches the file
+ * meanwhile, since that would slow the disk. Once all entries of a file are durable in the {@link Home}, the file is
+ * reused from its beginning.
  *
  * <p>An append reserves the space of its entry first, so a full disk rejects the entry and leaves the journal intact. A
  * failed write is repeated by the next call. A failed fsync is never repeated, because the system may have dropped the
- * pages and would report success: the journal {@linkplain #isSuspect is suspect} then, and all calls fail until
+ * pages and would report success. The journal {@linkplain #isSuspect is suspect} then, and all calls fail until
  * {@link #clear}.
  *
- * <p>Thread-safe; an append waits for no disk unless it must extend a file, or {@code JOURNAL_BUFFER_BYTES} wait
- * already.
+ * <p>Thread-safe. An append waits for the disk only if it must extend a file, or if {@code JOURNAL_BUFFER_BYTES} are
+ * already waiting.
  */
 public final class Journal implements AutoCloseable {
 
-    /** Where the entries are brought in the end, by whoever appends them. */
+    /** The files to which the journal's owner finally flushes the entries. */
     public interface Home {
-        /** The position up to which all entries are there and stay there, whatever happens. */
+        /** Returns the position up to which all entries are durably flushed. */
         long settled();
 
         /**
-         * Brings there what was appended so far, because the journal has many files. A home that bounds the journal
-         * itself need not.
+         * Flushes all entries so far, because the journal has many files. An implementation that bounds the journal
+         * itself may do nothing.
          */
         void settle();
 
@@ -47,11 +48,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * A durable record, kept outside the journal, of its files and their least lengths. Without it a file that was cut
-     * off or deleted would look like a journal that ends there. Thread-safe.
+     * A durable record, kept outside the journal, of its files and their least lengths. Without it a file that was
+     * truncated or deleted would look like a journal that ends there. Thread-safe.
      */
     public interface Lengths {
-        /** The noted lengths by file name. */
+        /** Returns the recorded lengths by file name. */
         Map<String, Long> noted();
 
         /**
@@ -63,8 +64,8 @@ public final class Journal implements AutoCloseable {
         }
 
         /**
-         * The position at which the noted files were begun, so that they must reach beyond it; negative if that is not
-         * known.
+         * Returns the position at which the recorded files were begun, so that they must reach beyond it. Negative if
+         * that is unknown.
          */
         default long begin() {
             return -1;
@@ -76,16 +77,16 @@ public final class Journal implements AutoCloseable {
         /** Records durably that all entries before this position were fsynced. */
         void noteSyncedEnd(long position) throws IOException;
 
-        /** Records durably that a file has this length. Costs nothing when that is known already. */
+        /** Records durably that a file has this length. Costs nothing if that is already recorded. */
         void note(String file, long length) throws IOException;
 
         /** Records durably that these files are about to be deleted. */
         void forget(Collection<String> files) throws IOException;
     }
 
-    /** Takes entries that an earlier process has left. */
+    /** Receives the entries that an earlier process has left. */
     public interface Replay {
-        /** @param position behind the entry */
+        /** @param position the position after the entry */
         void entry(byte[] entry, long position);
     }
 
@@ -110,10 +111,10 @@ public final class Journal implements AutoCloseable {
     private final Folder folder;
     private final Home home;
 
-    /** Held while a sync is in flight; taken before the others. */
+    /** Held while a sync is in flight; taken before the other monitors. */
     private final Object syncing = new Object();
 
-    /** Held while a file is written; taken before {@code this}, which guards what waits. */
+    /** Held while a file is written; taken before {@code this}, which guards the waiting entries. */
     private final Object writing = new Object();
 
     private final Segments segments;
@@ -122,7 +123,7 @@ public final class Journal implements AutoCloseable {
 
     private List<byte[]> waiting = new ArrayList<>();
     private long waitingBytes;
-    /** Where the first of them begins, at the boundary of a block. */
+    /** The position of the first waiting entry, which is a block boundary. */
     private long begin;
 
     private long end;
@@ -148,9 +149,9 @@ public final class Journal implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     /**
-     * A journal in a directory, which it may share with files of others. {@link #recover} follows.
+     * Creates a journal in a folder, which it may share with other files. Call {@link #recover} next.
      *
-     * @param fileBytes about how long its files are; a single entry may be longer
+     * @param fileBytes the approximate length of its files; a single entry may be longer
      */
     public Journal(Folder folder, long fileBytes, Home home) {
         this.folder = folder;
@@ -159,11 +160,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Hands on what earlier processes have appended and not brought home; new entries follow behind all that was ever
-     * written.
+     * Replays the entries that earlier processes have appended and not flushed. New entries follow after everything
+     * that was ever written.
      *
-     * @return false: before the first {@link #append}, the home must keep {@link #next} as the position up to which it
-     *     has everything, and then {@link #clear} must be called
+     * @return whether the journal is ready. If not, then before the first {@link #append} the owner must flush
+     *     everything, record {@link #next} as its flushed position, and call {@link #clear}
      * @throws io.ibid.core.error.IbidException {@code store/corrupt}, naming the file, when one is damaged, too short
      *     or missing
      */
@@ -199,8 +200,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries.
-     * Each later recovery reports the file too, until an entry is synced. So the first entry should record the doubts.
+     * Returns a sentence for each file in which {@link #recover} has skipped bytes that may have been acknowledged
+     * entries. Each later recovery reports the file too, until an entry is fsynced. So the first entry should record
+     * the doubts.
      */
     public List<String> doubts() {
         return doubts;
@@ -230,24 +232,26 @@ public final class Journal implements AutoCloseable {
         return Math.max(Block.boundary(position), recovery.behind());
     }
 
-    /** The names of a journal's files in the folder. */
+    /** Returns the names of a journal's files in the folder. */
     public static List<String> files(Folder folder) throws IOException {
         return Segments.names(folder);
     }
 
-    /** The files that {@link #recover} has read. They may be deleted through the result until {@link #clear}. */
+    /**
+     * Returns the files that {@link #recover} has read. They may be deleted through the result until {@link #clear}.
+     */
     public RecoveredFiles recoveredFiles() {
         return new RecoveredFiles(folder, home, recoveredEnds);
     }
 
-    /** The position from which entries continue after {@link #clear}. */
+    /** Returns the position from which entries continue after {@link #clear}. */
     public synchronized long next() {
         return Block.boundary(end);
     }
 
     /**
-     * Deletes all files, because everything in them is at home, and so is the position {@link #next}. No append may run
-     * beside it.
+     * Deletes all files. All their entries must be flushed, and {@link #next} recorded as the flushed position. No
+     * append may run concurrently.
      */
     public void clear() throws IOException {
         synchronized (syncing) {
@@ -277,9 +281,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Appends an entry, which must not be empty and not change any more. If this throws, the entry is not appended.
+     * Appends an entry, which must not be empty and must not change afterwards. If this throws, the entry is not
+     * appended.
      *
-     * @param accept gets the position behind the entry, and may reject the entry by throwing
+     * @param accept receives the position after the entry, and may reject the entry by throwing
      */
     public void append(byte[] entry, LongConsumer accept) throws IOException {
         long bytes = (long) Framing.lengthBytes(entry.length) + entry.length;
@@ -372,10 +377,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether an fsync has failed, so that the files may lack entries. These become durable only by reaching their
-     * home.
-     */
+    /** Whether an fsync has failed, so that the files may lack entries. These become durable only by a flush. */
     public boolean isSuspect() {
         return failure != null;
     }
@@ -388,7 +390,7 @@ public final class Journal implements AutoCloseable {
         return begin;
     }
 
-    /** Writes what waits, without forcing it; returns the position behind all that was written. */
+    /** Writes the waiting entries without an fsync, and returns the position after them. */
     private long write() throws IOException {
         synchronized (writing) {
             writeGroup();
@@ -432,7 +434,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** How many syncs have reached the disk. */
+    /** Returns the number of fsyncs so far. */
     public long syncs() {
         return syncs;
     }

@@ -37,10 +37,10 @@ final class JournalRecovery {
     private final Folder folder;
     private final List<SegmentScan> files = new ArrayList<>();
 
-    /** Those of {@link #files}, by their first block. */
+    /** The runs of all {@link #files}, ordered by their first block. */
     private final List<Run> runs = new ArrayList<>();
 
-    /** Where the entries begin that are not at home. */
+    /** The position of the first unflushed entry. */
     private final long position;
 
     // The first finding of each file, by its name.
@@ -59,7 +59,7 @@ final class JournalRecovery {
     /**
      * @param lengths the files that must be there, with their least lengths
      * @param areLengthsComplete as {@link Journal.Lengths#areComplete}
-     * @param position where the entries begin that are not at home
+     * @param position the position of the first unflushed entry
      */
     static JournalRecovery read(Folder folder, Map<String, Long> lengths, boolean areLengthsComplete, long position)
             throws IOException {
@@ -83,8 +83,8 @@ final class JournalRecovery {
     }
 
     /**
-     * A file's length is noted before any of its entries is acknowledged. So another file that shows acknowledged
-     * entries is foreign.
+     * Sets aside the files without a recorded length. A file's length is recorded before any of its entries is
+     * acknowledged, so an unrecorded file that shows acknowledged entries is foreign.
      */
     private void dropUnnotedFiles(Map<String, Long> lengths, boolean areLengthsComplete) {
         List<SegmentScan> unnoted = files.stream()
@@ -162,7 +162,7 @@ final class JournalRecovery {
             }
         }
         if (wasDurable && faults.isEmpty()) {
-            // Its place is in front of the blocks that follow it.
+            // The missing block's place is directly before the blocks that follow it.
             Run next = runs.stream()
                     .filter(run -> run.first() > missing)
                     .findFirst()
@@ -172,8 +172,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Where a file would have the first missing block: in line with the last whole block before it, or else at its
-     * start.
+     * Returns the offset at which a file would have the first missing block: in line with the last whole block before
+     * it, or else 0.
      */
     private long placeOf(long missing, SegmentScan file) {
         Run before = runs.stream()
@@ -188,8 +188,8 @@ final class JournalRecovery {
     }
 
     /**
-     * A file is noted only after one of its blocks is durable. So noted files that end where they began are those of an
-     * earlier process.
+     * Doubts recorded files that end where they began. A file is recorded only after one of its blocks is durable, so
+     * these are an earlier process's versions.
      */
     void checkAge(Set<String> noted, long begin) {
         if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
@@ -222,24 +222,24 @@ final class JournalRecovery {
         return isEmpty;
     }
 
-    /** A position behind all that was ever written. */
+    /** Returns a position after everything that was ever written. */
     long behind() {
         return behind * Block.CONTENT_BYTES;
     }
 
-    /** The doubts, by the name of their file. */
+    /** Returns the doubts, by the name of their file. */
     SortedMap<String, String> doubts() {
         return doubts;
     }
 
-    /** The position behind the last block of each file that has any, by its name. */
+    /** Returns the position after the last block of each file that has any, by the file's name. */
     SortedMap<String, Long> fileEnds() {
         SortedMap<String, Long> ends = new TreeMap<>();
         runs.forEach(run -> ends.merge(run.file(), run.behind() * Block.CONTENT_BYTES, Math::max));
         return ends;
     }
 
-    /** Hands on the whole entries before the first missing block. */
+    /** Replays the whole entries before the first missing block. */
     void replay(Journal.Replay replay) throws IOException {
         replay(position, replay);
     }
@@ -262,7 +262,7 @@ final class JournalRecovery {
         return missing;
     }
 
-    /** The run that ends at the first missing block. */
+    /** Returns the run that ends at the first missing block. */
     private @Nullable Run lastRun() {
         long missing = firstMissing(position);
         return runs.stream().filter(run -> run.behind() == missing).findFirst().orElse(null);
@@ -277,7 +277,7 @@ final class JournalRecovery {
         }
     }
 
-    /** Hands on every whole entry, also those behind a gap, and reports the findings. */
+    /** Replays every whole entry, including those after a gap, and reports the findings. */
     void salvage(Journal.Replay replay, DamageReport report) throws IOException {
         faults.values().forEach(report::lose);
         doubts.values().forEach(report::lose);

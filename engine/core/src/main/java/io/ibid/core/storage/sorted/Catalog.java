@@ -47,7 +47,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
         return manifest;
     }
 
-    /** Edits the list of runs, and the manifest with it. Takes over the new tables even if it fails. */
+    /** Edits the list of runs, and the manifest with it. Takes ownership of the new tables even if it fails. */
     synchronized void commit(Head.Cause cause, Consumer<List<Run>> editRuns, UnaryOperator<Manifest> edit)
             throws IOException {
         List<Run> runs = new ArrayList<>(head.view().version().runs);
@@ -116,7 +116,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
         return manifest.journalLengths();
     }
 
-    /** Known until the first flush of a process, which moves the position on. */
+    /** The position is known only until a process's first flush, which advances it. */
     @Override
     public long begin() {
         LogPosition flushed = manifest.flushed();

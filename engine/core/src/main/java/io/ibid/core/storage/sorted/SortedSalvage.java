@@ -22,18 +22,18 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs the files of a closed {@link SortedStorage} in place, so that it opens with all entries that can be read. One
- * use.
+ * Repairs the files of a closed {@link SortedStorage} in place, so that it opens with all entries that can be read.
+ * Used once.
  *
  * <p>Whole tables stay as they are. The intact blocks of the others, and the intact entries of the journal, go to new
  * tables. One write of the manifest then commits the salvage, and the next opening deletes the replaced files. After a
  * crash before that, it starts again.
  */
 public final class SortedSalvage {
-    /** The bytes that all searches for the number of an entry behind a gap may decrypt. */
+    /** The bytes that all searches for the number of an entry after a gap may decrypt. */
     private static final long SEARCH_BYTES = 256 << 20;
 
-    /** What an attempt to open an entry costs besides its bytes. */
+    /** The cost of an attempt to open an entry, in addition to its bytes. */
     private static final int ATTEMPT_BYTES = 1 << 10;
 
     /** No entry of the journal is shorter. */
@@ -71,11 +71,12 @@ public final class SortedSalvage {
     }
 
     /**
-     * Needs free space for the intact part of the damaged tables, and for the entries of the journal.
+     * Repairs the files. Needs free space for the intact part of the damaged tables, and for the entries of the
+     * journal.
      *
-     * @param commitOf the number of the commit that a write completes, or 0. Without a manifest, only this tells which
+     * @param commitOf the number of the commit that a write completes, or 0. Without a manifest, only this shows which
      *     entries are flushed
-     * @param mark is asked once the report is complete, for a batch that takes effect together with the salvage
+     * @param mark is called once the report is complete, for a batch that takes effect together with the salvage
      * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there
      *     is data but not one block opens, as under a wrong key. The files then hold what they held before
      */
@@ -208,7 +209,7 @@ public final class SortedSalvage {
         }
     }
 
-    /** Returns a position behind the journal. */
+    /** Replays the journal's intact entries, and returns a position after the journal. */
     private long salvageJournal(ManifestFiles.Copy newest) throws IOException {
         LogPosition flushed = newest.manifest().flushed();
         Map<String, Long> lengths = new TreeMap<>(newest.manifest().journalLengths());

@@ -51,7 +51,7 @@ public final class SortedStorage implements Storage {
 
     private final AtomicLong syncsWithoutJournal = new AtomicLong();
 
-    /** Whether a write or a sync has failed since the last successful write. */
+    /** Whether a write or an fsync has failed since the last successful write. */
     private volatile boolean hasFailed;
 
     private volatile @Nullable Throwable defect;
@@ -72,7 +72,7 @@ public final class SortedStorage implements Storage {
     }
 
     /**
-     * Opens the storage in the folder, or creates one. Files of others are left alone.
+     * Opens the storage in the folder, or creates one. Unrelated files are left alone.
      *
      * @throws IbidException {@code store/corrupt} if a file is damaged or missing, {@code store/backend} if the folder
      *     cannot be used
@@ -155,7 +155,7 @@ public final class SortedStorage implements Storage {
         maintenance.onWritten(batch.bytes());
     }
 
-    /** Does all that can fail before the batch has any effect. */
+    /** Does all the work that can fail before the batch has any effect. */
     private void prepareWrite() throws IOException {
         folder.verifyBeforeWrite();
         if (hasFailed) {
@@ -227,7 +227,7 @@ public final class SortedStorage implements Storage {
         }
     }
 
-    /** Gives back the memory that the budget no longer allows. */
+    /** Releases the memory that the budget no longer allows. */
     void shrink() throws IOException {
         tables.cache.trim();
         synchronized (writer) {
@@ -316,7 +316,7 @@ public final class SortedStorage implements Storage {
         }
     }
 
-    /** Without merges, further tables would pile up. */
+    /** Throws once damage has stopped the merges, because further tables would pile up. */
     private void requireNoDamage() {
         if (defect instanceof IbidException damage) {
             throw tables.alarm.pass(new IbidException(damage.code(), String.valueOf(damage.getMessage()), damage));

@@ -47,7 +47,7 @@ final class WriteAheadLog implements AutoCloseable {
         codec = new LogCodec(cipher, catalog.manifest().flushed());
     }
 
-    /** Hands on the batches that no table holds. */
+    /** Replays the batches that no table holds. */
     void recover(Consumer<Batch> replay) throws IOException {
         List<String> files = Journal.files(folder);
         for (String name : files) {
@@ -80,7 +80,7 @@ final class WriteAheadLog implements AutoCloseable {
         return isEmpty;
     }
 
-    /** If not, {@link #restart} must precede the next append. */
+    /** Whether an append may follow. If not, {@link #restart} must come first. */
     boolean isWritable() {
         return isStarted && !journal.isSuspect();
     }
@@ -112,7 +112,8 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file.
+     * Back-pressure: a writer that stays ahead of all fsyncs waits for one, so that the journal can begin its next
+     * file.
      */
     void syncIfOversized() throws IOException {
         if (isWritable() && journal.isOversized()) {
