@@ -56,8 +56,8 @@ public final class Journal implements AutoCloseable {
         Map<String, Long> noted();
 
         /**
-         * Whether this record cannot be lost or outdated by itself, so that a file without a length holds nothing that
-         * is needed.
+         * Returns whether this record cannot be lost or outdated by itself, so that a file without a length holds
+         * nothing that is needed.
          */
         default boolean areComplete() {
             return false;
@@ -209,12 +209,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Hands on all whole entries of a journal that may be damaged, from a position on. Changes no file.
+     * Replays all intact entries of a journal that may be damaged, from a position on. Changes no file.
      *
      * @param lengths as {@link Lengths#noted}
      * @param areComplete as {@link Lengths#areComplete}
      * @param syncedEnd as {@link Lengths#syncedEnd}
-     * @return a position behind all that was ever written
+     * @return a position after all data that was ever written
      */
     public static long salvage(
             Folder folder,
@@ -368,8 +368,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Whether the current file has grown far beyond its size. The next one begins only after a sync that no write has
-     * overtaken.
+     * Returns whether the current file has grown far beyond its size. The next one begins only after a sync that no
+     * write has overtaken.
      */
     public boolean isOversized() {
         synchronized (writing) {
@@ -377,7 +377,9 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Whether an fsync has failed, so that the files may lack entries. These become durable only by a flush. */
+    /**
+     * Returns whether an fsync has failed, so that the files may lack entries. These become durable only by a flush.
+     */
     public boolean isSuspect() {
         return failure != null;
     }

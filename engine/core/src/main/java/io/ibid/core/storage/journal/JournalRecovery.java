@@ -17,14 +17,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an earlier process has left in the files of a journal.
+ * Recovers the entries that an earlier process has left in the files of a journal.
  *
- * <p>A process that was killed leaves whole blocks. A power cut may have kept any of the blocks from the disk that were
- * written since the last sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is
- * seen by the blocks behind it: each says which ones were certain to be on disk when it was written. Blocks that hold
+ * <p>A process that was killed leaves complete blocks. After a power cut, any of the blocks that were written since the
+ * last fsync may be missing, and no entry from the first missing block on was ever acknowledged. The blocks after a gap
+ * show whether that explains it: each records which blocks were certainly on disk when it was written. Blocks that hold
  * no needed entry may have any content.
  *
- * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry,
+ * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly after the last entry,
  * which is a torn write or a damaged last commit; a file of another history, which a restore has left; and a file that
  * is blank, lacks commits that were recorded as fsynced, or may be an older version.
  */
@@ -199,7 +199,7 @@ final class JournalRecovery {
 
     /**
      * Adds a doubt if the entries end before a position that was recorded as fsynced, unless another finding explains
-     * that. New entries continue behind that position, so that the doubt does not recur.
+     * that. New entries continue after that position, so that the doubt does not recur.
      */
     void checkEnd(Set<String> noted, long syncedEnd) {
         long end = Math.max(Block.boundary(position), firstMissing(position) * Block.CONTENT_BYTES);
@@ -217,7 +217,7 @@ final class JournalRecovery {
         findings.putIfAbsent(file, "the file " + file + " " + what);
     }
 
-    /** Whether there are no files. */
+    /** Returns whether there are no files. */
     boolean isEmpty() {
         return isEmpty;
     }

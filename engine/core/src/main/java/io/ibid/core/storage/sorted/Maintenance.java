@@ -192,7 +192,7 @@ final class Maintenance {
     }
 
     /**
-     * Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes
+     * Retries failed work, and reclaims disk space: that of dead data in any case, and that of the journal once writes
      * pause. Also records how far the journal is fsynced.
      */
     private void review() throws IOException {

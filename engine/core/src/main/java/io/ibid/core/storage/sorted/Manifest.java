@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Says which files make up a store.
+ * The list of the files that make up a store.
  *
  * @param runs oldest first
  * @param lastTable the greatest table number so far
- * @param flushed the runs hold the journal's entries up to here
+ * @param flushed the position up to which the runs hold the journal's entries
  * @param journalLengths the least length of each file of the journal
- * @param isErasing whether removed values have yet to leave the files
+ * @param isErasing whether removed values have yet to be erased from the files
  * @param syncedEnd the journal was fsynced at least up to this position; 0 in the manifests of release 0.3.0
  */
 record Manifest(
