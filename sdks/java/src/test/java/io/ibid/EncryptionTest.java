@@ -187,7 +187,7 @@ final class EncryptionTest {
         assertThat(folder()).doesNotExist();
         String photo = create(0);
         Files.writeString(folder().resolve("ditto_auth/logins.new"), SECRET);
-        ReplicaFolder.noteDivergence(folder(), SECRET, DataCipher.NONE);
+        ReplicaFolder.recordDivergence(folder(), SECRET, DataCipher.NONE);
         Path foreign = Files.writeString(folder().resolve("ditto_logs/.DS_Store"), "not ours");
         byte[] deviceKey = Files.readAllBytes(folder().resolve("ditto_auth/device_key"));
         String[] secrets = {SECRET, photo, new String(deviceKey, ISO_8859_1)};

@@ -501,7 +501,7 @@ class StoreThresholdTest {
         for (SimulatedPeer peer : List.of(server, device)) {
             Lab.process(peer).database().presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));
         }
-        database.smallPeerInfo().tell(true, "{}");
+        database.smallPeerInfo().configure(true, "{}");
         lab.run(5_000);
         try (Published state = database.published();
                 Rows rows = state.source(ReadSettings.SHOWN).scan(DocumentKey.SMALL_PEER_INFO, Typing.FLEXIBLE)) {

@@ -909,7 +909,7 @@ class UndeliveredWorkTest {
         for (SimulatedPeer peer : List.of(server, till)) {
             Lab.process(peer).database().presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));
         }
-        database().smallPeerInfo().tell(true, "{}");
+        database().smallPeerInfo().configure(true, "{}");
         sync();
         logIn("ann", Shops.of("b"));
         lab.run(5_000);

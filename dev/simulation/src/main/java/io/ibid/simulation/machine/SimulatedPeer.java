@@ -334,7 +334,7 @@ public final class SimulatedPeer {
             }
 
             @Override
-            public void settled(String mark) {}
+            public void onSaved(String mark) {}
         };
     }
 

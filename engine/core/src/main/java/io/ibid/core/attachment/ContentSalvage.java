@@ -86,7 +86,7 @@ public final class ContentSalvage {
         BlobTable.Head head = table.head(id);
         String problem = head != null && head.isWhole() ? check.problem(id, head) : null;
         if (problem != null && !adopt(id)) {
-            BlobTable.forget(tables.snapshot(), id, tables.batch());
+            BlobTable.removeBlob(tables.snapshot(), id, tables.batch());
             String detail = "dropped the attachment " + id + ": " + problem;
             List<UndeliveredContents.Entry> waiting = new ArrayList<>();
             tables.forEach(

@@ -67,14 +67,14 @@ public final class Arrivals {
     }
 
     /** Returns the table of exactly the dots that have a cell in the slots. New dots arrive at the given commit. */
-    Arrivals settled(Slots slots, long commit) {
-        return settled(distinctDots(slots), commit);
+    Arrivals restrictedTo(Slots slots, long commit) {
+        return restrictedTo(distinctDots(slots), commit);
     }
 
     /** Returns the table of exactly these dots, which may repeat. New dots are {@link #PENDING}. */
     public Arrivals of(Dot[] cells) {
         if (cells.length == 1) {
-            return settled(cells, PENDING);
+            return restrictedTo(cells, PENDING);
         }
         Dot[] found = new Dot[cells.length];
         int n = 0;
@@ -83,10 +83,10 @@ public final class Arrivals {
                 found[n++] = dot;
             }
         }
-        return settled(sortedOnce(found, n), PENDING);
+        return restrictedTo(sortedOnce(found, n), PENDING);
     }
 
-    private Arrivals settled(Dot[] live, long commit) {
+    private Arrivals restrictedTo(Dot[] live, long commit) {
         long[] arrived = new long[live.length];
         for (int i = 0; i < live.length; i++) {
             long known = get(live[i]);

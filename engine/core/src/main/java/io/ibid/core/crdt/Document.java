@@ -209,7 +209,7 @@ public final class Document {
 
     /** Assigns a commit id to the events that are still pending. {@link #merge} does this by itself. */
     public void stamp(long commit) {
-        arrivals = arrivals.settled(slots, commit);
+        arrivals = arrivals.restrictedTo(slots, commit);
         if (reapCommit == Arrivals.PENDING) {
             reapCommit = commit;
         }
@@ -252,7 +252,7 @@ public final class Document {
         }
         if (reaped > 0) {
             slots.retain(kept);
-            arrivals = arrivals.settled(slots, Arrivals.PENDING);
+            arrivals = arrivals.restrictedTo(slots, Arrivals.PENDING);
         }
         return reaped;
     }

@@ -14,7 +14,7 @@ public final class DocumentBounds {
     private DocumentBounds() {}
 
     /** Whether a document with these numbers of actors and dots can take one more of each. */
-    public static boolean hasRoom(int actors, int dots) {
+    public static boolean hasCapacity(int actors, int dots) {
         return !StoreThreshold.DOCUMENT_ACTORS.isReachedBy(actors) && !StoreThreshold.DOCUMENT_DOTS.isReachedBy(dots);
     }
 
@@ -45,7 +45,7 @@ public final class DocumentBounds {
     }
 
     /** Throws if the actor's event would leave the document with too many actors. */
-    static void requireRoomForActor(Document document, Actor actor, Supplier<String> name) {
+    static void requireCapacityForActor(Document document, Actor actor, Supplier<String> name) {
         int actors = document.vv.size() + (document.vv.indexOf(actor) < 0 ? 1 : 0);
         if (StoreThreshold.DOCUMENT_ACTORS.isExceededBy(actors)) {
             throw new IbidException(
@@ -57,7 +57,7 @@ public final class DocumentBounds {
     }
 
     /** Throws if the document has no space for the cells of another event. */
-    static void requireRoomForDot(Document document, Supplier<String> name) {
+    static void requireCapacityForDot(Document document, Supplier<String> name) {
         if (StoreThreshold.DOCUMENT_DOTS.isReachedBy(document.arrivals.size())) {
             throw new IbidException(
                     ErrorCode.STORE_CRDT,

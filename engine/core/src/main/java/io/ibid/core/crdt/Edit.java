@@ -241,7 +241,7 @@ public final class Edit implements FieldWriter {
         if (live == 0) {
             return false;
         }
-        DocumentBounds.requireRoomForActor(document, dot.actor(), name);
+        DocumentBounds.requireCapacityForActor(document, dot.actor(), name);
         remove(first, removed, StoreThreshold.UNSET_MARKED_FIELDS.isExceededBy(live));
         return true;
     }
@@ -290,14 +290,14 @@ public final class Edit implements FieldWriter {
     }
 
     private void write(SlotKey key, Cell cell) {
-        requireRoom();
+        requireCapacity();
         record(dot);
         document.hint = null;
         document.slots.put(key, Slot.of(onlyDot, cell));
     }
 
     private void write(SlotKey key, Slot.Builder othersCells, Cell own) {
-        requireRoom();
+        requireCapacity();
         record(dot);
         document.hint = null;
         othersCells.append(dot, own);
@@ -312,9 +312,9 @@ public final class Edit implements FieldWriter {
         document.vv = document.vv.with(event);
     }
 
-    private void requireRoom() {
-        DocumentBounds.requireRoomForActor(document, dot.actor(), name);
-        DocumentBounds.requireRoomForDot(document, name);
+    private void requireCapacity() {
+        DocumentBounds.requireCapacityForActor(document, dot.actor(), name);
+        DocumentBounds.requireCapacityForDot(document, name);
     }
 
     private SlotKey slotKey(Path path, @Nullable FieldType type) {

@@ -33,12 +33,12 @@ final class Extraction {
     }
 
     private Delta run() {
-        Slots mine = document.slots;
-        Slots sent = new Slots(complete ? mine.size() : 4);
-        for (int i = 0; i < mine.size(); i++) {
-            Slot slot = mine.slot(i);
+        Slots local = document.slots;
+        Slots sent = new Slots(complete ? local.size() : 4);
+        for (int i = 0; i < local.size(); i++) {
+            Slot slot = local.slot(i);
             if (complete || !isKnown(slot)) {
-                sent.appendTrusted(mine.key(i), slot);
+                sent.appendTrusted(local.key(i), slot);
             } else {
                 for (int j = 0; j < slot.size(); j++) {
                     raiseFloor(slot.dot(j));

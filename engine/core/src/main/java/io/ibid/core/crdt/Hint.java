@@ -33,10 +33,10 @@ public record Hint(Value.Struct fields) {
         Value.Struct fields = a.fields;
         for (int i = 0; i < b.fields.size(); i++) {
             String name = b.fields.name(i);
-            Value mine = a.fields.get(name);
-            Value his = b.fields.value(i);
-            if (mine instanceof Value.Missing || Arrays.compareUnsigned(Cbor.encode(his), Cbor.encode(mine)) > 0) {
-                fields = with(fields, name, his);
+            Value left = a.fields.get(name);
+            Value right = b.fields.value(i);
+            if (left instanceof Value.Missing || Arrays.compareUnsigned(Cbor.encode(right), Cbor.encode(left)) > 0) {
+                fields = with(fields, name, right);
             }
         }
         return of(fields);

@@ -43,20 +43,21 @@ final class Merge {
     }
 
     private Slots joinSlots() {
-        Slots mine = document.slots;
-        Slots his = delta.slots();
-        if (mine.isEmpty() && document.vv.isEmpty()) {
-            return his.copy();
+        Slots local = document.slots;
+        Slots remote = delta.slots();
+        if (local.isEmpty() && document.vv.isEmpty()) {
+            return remote.copy();
         }
-        Slots joined = new Slots(mine.size() + his.size());
+        Slots joined = new Slots(local.size() + remote.size());
         int i = 0;
         int j = 0;
-        while (i < mine.size() || j < his.size()) {
-            int order =
-                    i == mine.size() ? 1 : j == his.size() ? -1 : mine.key(i).compareTo(his.key(j));
-            SlotKey key = order <= 0 ? mine.key(i) : his.key(j);
-            Slot here = order <= 0 ? mine.slot(i++) : null;
-            Slot there = order >= 0 ? his.slot(j++) : null;
+        while (i < local.size() || j < remote.size()) {
+            int order = i == local.size()
+                    ? 1
+                    : j == remote.size() ? -1 : local.key(i).compareTo(remote.key(j));
+            SlotKey key = order <= 0 ? local.key(i) : remote.key(j);
+            Slot here = order <= 0 ? local.slot(i++) : null;
+            Slot there = order >= 0 ? remote.slot(j++) : null;
             Slot slot = there == null && !delta.complete() ? here : joinSlot(here, there);
             if (slot != null) {
                 joined.appendTrusted(key, slot);
@@ -65,27 +66,28 @@ final class Merge {
         return joined;
     }
 
-    private @Nullable Slot joinSlot(@Nullable Slot mine, @Nullable Slot his) {
-        if (mine == null || his == null) {
-            Slot only = mine == null ? his : mine;
-            return only == null ? null : uncovered(only, mine == null ? document.vv : delta.vv());
+    private @Nullable Slot joinSlot(@Nullable Slot local, @Nullable Slot remote) {
+        if (local == null || remote == null) {
+            Slot only = local == null ? remote : local;
+            return only == null ? null : uncovered(only, local == null ? document.vv : delta.vv());
         }
         Slot.Builder joined = new Slot.Builder();
         int i = 0;
         int j = 0;
-        while (i < mine.size() || j < his.size()) {
-            int order =
-                    i == mine.size() ? 1 : j == his.size() ? -1 : mine.dot(i).compareTo(his.dot(j));
+        while (i < local.size() || j < remote.size()) {
+            int order = i == local.size()
+                    ? 1
+                    : j == remote.size() ? -1 : local.dot(i).compareTo(remote.dot(j));
             if (order == 0) {
-                joined.append(mine.dot(i), sameDot(mine.cell(i++), his.cell(j++)));
+                joined.append(local.dot(i), sameDot(local.cell(i++), remote.cell(j++)));
             } else if (order < 0) {
-                if (!delta.vv().covers(mine.dot(i))) {
-                    joined.append(mine.dot(i), mine.cell(i));
+                if (!delta.vv().covers(local.dot(i))) {
+                    joined.append(local.dot(i), local.cell(i));
                 }
                 i++;
             } else {
-                if (!document.vv.covers(his.dot(j))) {
-                    joined.append(his.dot(j), his.cell(j));
+                if (!document.vv.covers(remote.dot(j))) {
+                    joined.append(remote.dot(j), remote.cell(j));
                 }
                 j++;
             }
@@ -116,12 +118,14 @@ final class Merge {
      * Picks one of two cells with the same dot. They should be equal; if they differ, every replica must keep the same
      * one.
      */
-    private Cell sameDot(Cell mine, Cell his) {
-        if (mine.equals(his)) {
-            return mine;
+    private Cell sameDot(Cell local, Cell remote) {
+        if (local.equals(remote)) {
+            return local;
         }
         equivocations++;
-        return Arrays.compareUnsigned(CellCodec.canonicalBytes(mine), CellCodec.canonicalBytes(his)) >= 0 ? mine : his;
+        return Arrays.compareUnsigned(CellCodec.canonicalBytes(local), CellCodec.canonicalBytes(remote)) >= 0
+                ? local
+                : remote;
     }
 
     /** Keeps only the winner, as a last-writer-wins register would. Only an ablation uses this. */
@@ -135,12 +139,12 @@ final class Merge {
         return Slot.of(slot.dot(winner), slot.cell(winner));
     }
 
-    private static SortedMap<Path, Dot> joinEpochs(SortedMap<Path, Dot> mine, SortedMap<Path, Dot> his) {
-        if (his.isEmpty()) {
-            return mine;
+    private static SortedMap<Path, Dot> joinEpochs(SortedMap<Path, Dot> local, SortedMap<Path, Dot> remote) {
+        if (remote.isEmpty()) {
+            return local;
         }
-        SortedMap<Path, Dot> joined = new TreeMap<>(mine);
-        his.forEach((path, epoch) -> joined.merge(path, epoch, Dot::max));
+        SortedMap<Path, Dot> joined = new TreeMap<>(local);
+        remote.forEach((path, epoch) -> joined.merge(path, epoch, Dot::max));
         return joined;
     }
 

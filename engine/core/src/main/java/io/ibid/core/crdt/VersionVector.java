@@ -109,9 +109,9 @@ public final class VersionVector {
         for (int i = 0, j = 0; i < size() || j < other.size(); n++) {
             int order = i == size() ? 1 : j == other.size() ? -1 : actors[i].compareTo(other.actors[j]);
             joinedActors[n] = order <= 0 ? actors[i] : other.actors[j];
-            long mine = order <= 0 ? hlcs[i++] : 0;
-            long his = order >= 0 ? other.hlcs[j++] : 0;
-            joinedHlcs[n] = Long.compareUnsigned(mine, his) >= 0 ? mine : his;
+            long left = order <= 0 ? hlcs[i++] : 0;
+            long right = order >= 0 ? other.hlcs[j++] : 0;
+            joinedHlcs[n] = Long.compareUnsigned(left, right) >= 0 ? left : right;
         }
         return new VersionVector(Arrays.copyOf(joinedActors, n), Arrays.copyOf(joinedHlcs, n));
     }

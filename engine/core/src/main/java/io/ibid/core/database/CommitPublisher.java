@@ -32,12 +32,12 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
-        tell(observers, commit);
-        listeners.forEach(listener -> tell(listener, commit));
-        tell(sessions, commit);
+        notifyListener(observers, commit);
+        listeners.forEach(listener -> notifyListener(listener, commit));
+        notifyListener(sessions, commit);
     }
 
-    private void tell(Consumer<Commit> listener, Commit commit) {
+    private void notifyListener(Consumer<Commit> listener, Commit commit) {
         readFailures.guard(() -> listener.accept(commit));
     }
 

@@ -60,11 +60,11 @@ public final class SmallPeerInfo {
     private final SubscriptionQuery own;
     private boolean isEnabled = true;
     private String metadata = PeerDescription.NO_METADATA;
-    private @Nullable Told told;
+    private @Nullable Reported reported;
     private Timers.@Nullable Timer next;
 
     /** The values whose change causes a write at once. */
-    private record Told(PeerDescription description, String metadata) {}
+    private record Reported(PeerDescription description, String metadata) {}
 
     SmallPeerInfo(Database database, Presence presence, Env env) {
         this.database = database;
@@ -76,7 +76,7 @@ public final class SmallPeerInfo {
                 Value.Struct.builder()
                         .put("device", Value.of(presence.own().toString()))
                         .build());
-        presence.whenChanged(this::look);
+        presence.whenChanged(this::update);
     }
 
     /**
@@ -84,19 +84,19 @@ public final class SmallPeerInfo {
      *
      * @param object the application's own metadata, as a JSON object
      */
-    public void tell(boolean enabled, String object) {
+    public void configure(boolean enabled, String object) {
         isEnabled = enabled;
         metadata = object;
         presence.setHiddenFromServers(!enabled);
-        look();
+        update();
     }
 
-    private void look() {
+    private void update() {
         PeerDescription self = isEnabled ? presence.description() : null;
         database.sync().subscriptions().setServerQuery(self == null ? null : own);
-        Told now = self != null && presence.graph().hasServer() ? new Told(self, metadata) : null;
-        if (!Objects.equals(now, told)) {
-            told = now;
+        Reported now = self != null && presence.graph().hasServer() ? new Reported(self, metadata) : null;
+        if (!Objects.equals(now, reported)) {
+            reported = now;
             if (next != null) {
                 next.cancel();
             }
@@ -105,7 +105,7 @@ public final class SmallPeerInfo {
     }
 
     private void write() {
-        Told now = told;
+        Reported now = reported;
         if (now != null) {
             long seconds = database.parameters().current().get(Catalogue.SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS);
             next = env.timers().after(seconds * 1_000, this::write);
@@ -148,13 +148,13 @@ public final class SmallPeerInfo {
     }
 
     /** Builds the document, which scans the database's files. Thread-safe. */
-    private Value.Struct document(Told now, List<Connection> connections, Grant grant) {
+    private Value.Struct document(Reported now, List<Connection> connections, Grant grant) {
         try (Published snapshot = database.published()) {
             return document(snapshot.source(database.settings().reading()), now, connections, grant);
         }
     }
 
-    private Value.Struct document(Source source, Told now, List<Connection> connections, Grant grant) {
+    private Value.Struct document(Source source, Reported now, List<Connection> connections, Grant grant) {
         SortedMap<String, Value> figures = new TreeMap<>();
         Value sampledAt = Value.NULL;
         for (Value.Struct row : rows(source, "system_info")) {

@@ -68,16 +68,16 @@ public final class StatementCache {
             return known;
         }
         StatementUsage statement = new StatementUsage(Statement.prepare(text, options));
-        long room = sizeMax.getAsLong();
+        long capacity = sizeMax.getAsLong();
         long bytes = statement.statement().memoryBytes();
         long bytesMax = memory.allowanceBytes();
         if (bytes > bytesMax) {
             return statement;
         }
-        if (statements.size() >= room || memory.usedBytes() + bytes > bytesMax) {
+        if (statements.size() >= capacity || memory.usedBytes() + bytes > bytesMax) {
             clear();
         }
-        if (room > 0 && statements.putIfAbsent(key, statement) == null) {
+        if (capacity > 0 && statements.putIfAbsent(key, statement) == null) {
             memory.reserve(bytes);
         }
         return statement;

@@ -48,10 +48,10 @@ public final class WritePath implements Writer {
         /**
          * Called by the lock holder after each write.
          *
-         * @param settle must run on the loop, in the order of these calls and before the writes of the next holder
+         * @param complete must run on the loop, in the order of these calls and before the writes of the next holder
          * @param isOnly whether this is the holder's only write, so that only its owner is about to wait for the fsync
          */
-        void performed(Runnable settle, boolean isOnly);
+        void performed(Runnable complete, boolean isOnly);
     }
 
     /** The result of one write by the lock holder. It is not durable yet. */
@@ -158,7 +158,7 @@ public final class WritePath implements Writer {
         if (outcome instanceof Outcome.Committed) {
             throw new AssertionError("a commit has overtaken an open transaction");
         }
-        settle(outcome, done);
+        complete(outcome, done);
     }
 
     /**
@@ -187,7 +187,7 @@ public final class WritePath implements Writer {
             }
             Outcome outcome = perform(write);
             next = lock.take();
-            handoff.performed(() -> settle(outcome, write::done), write == granted && next == null);
+            handoff.performed(() -> complete(outcome, write::done), write == granted && next == null);
         }
     }
 
@@ -221,7 +221,7 @@ public final class WritePath implements Writer {
             isWriting = false;
         }
         readOnly.leave();
-        handoff.performed(() -> settle(outcome, this::onRecovered), false);
+        handoff.performed(() -> complete(outcome, this::onRecovered), false);
     }
 
     private void onRecovered(Decided decided) {
@@ -329,7 +329,7 @@ public final class WritePath implements Writer {
     }
 
     /** Calls {@code done} once the outcome is durable and published. Runs on the loop, in the order of the writes. */
-    private void settle(Outcome outcome, Consumer<Decided> done) {
+    private void complete(Outcome outcome, Consumer<Decided> done) {
         switch (outcome) {
             case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
             case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
@@ -521,12 +521,12 @@ public final class WritePath implements Writer {
         public void granted() {
             // The loop settles all of the worker's writes in one task, when the worker has finished.
             // The lock must not wait for that task: with n sessions, n writes would each wait behind n tasks.
-            List<Runnable> settles = new ArrayList<>();
+            List<Runnable> completions = new ArrayList<>();
             path.offload.run(
-                    () -> path.serve(this, (settle, isOnly) -> settles.add(settle)),
+                    () -> path.serve(this, (complete, isOnly) -> completions.add(complete)),
                     failure -> {
-                        settles.forEach(Runnable::run);
-                        if (settles.isEmpty() && failure != null) {
+                        completions.forEach(Runnable::run);
+                        if (completions.isEmpty() && failure != null) {
                             done(new Decided.Failed(failure));
                         }
                     },

@@ -45,7 +45,7 @@ public final class Logs {
     }
 
     /** Installs the listener for errors, for the whole process. */
-    public static void tellErrorsTo(Errors listener) {
+    public static void reportErrorsTo(Errors listener) {
         errors = listener;
     }
 

@@ -46,7 +46,7 @@ final class Proposals {
         this.clock = clock;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return !LOG_UNCONFIRMED_BYTES.isReachedBy(inFlightBytes);
     }
 

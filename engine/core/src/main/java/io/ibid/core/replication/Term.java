@@ -70,7 +70,7 @@ public final class Term {
 
     /** Whether {@link #write} may be called, because it either has capacity or will fail at once. */
     public boolean acceptsWrite() {
-        return end != null || proposals.hasRoom();
+        return end != null || proposals.hasCapacity();
     }
 
     /** @throws IbidException {@code cluster/unavailable} if the term has ended */

@@ -279,10 +279,10 @@ public final class SalvagingStorage implements Storage {
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
         BulkWrite bulk = require().startBulkWrite(bytes);
-        return bulk == null ? null : new NotedBulkWrite(bulk, areNamesStale);
+        return bulk == null ? null : new TrackedBulkWrite(bulk, areNamesStale);
     }
 
-    private record NotedBulkWrite(BulkWrite bulk, AtomicBoolean areNamesStale) implements BulkWrite {
+    private record TrackedBulkWrite(BulkWrite bulk, AtomicBoolean areNamesStale) implements BulkWrite {
         @Override
         public boolean accepts(Batch.Operation operation) {
             return bulk.accepts(operation);

@@ -76,7 +76,7 @@ public final class Memtable {
         @Override
         public byte @Nullable [] seek(byte @Nullable [] bound) {
             if (reverse) {
-                cursor.standAbove(bound);
+                cursor.moveAbove(bound);
             } else if (bound == null) {
                 return null;
             } else {

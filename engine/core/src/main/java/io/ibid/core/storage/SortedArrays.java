@@ -36,7 +36,7 @@ public final class SortedArrays {
     }
 
     /** Returns the least key that is greater than this one. */
-    public static byte[] behind(byte[] key) {
+    public static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 

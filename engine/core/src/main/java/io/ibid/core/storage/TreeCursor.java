@@ -43,14 +43,14 @@ final class TreeCursor implements Cursor {
 
     private void rewind() {
         if (reverse) {
-            standAbove(to);
+            moveAbove(to);
         } else {
-            standBefore(from);
+            moveBefore(from);
         }
     }
 
     /** Positions the cursor so that the next entry upwards is the first whose key is not less than this one. */
-    private void standBefore(byte[] key) {
+    private void moveBefore(byte[] key) {
         descend(key, false);
         at = leaf == null ? 0 : leaf.ceiling(key) - 1;
     }
@@ -59,7 +59,7 @@ final class TreeCursor implements Cursor {
      * Positions the cursor so that the next entry downwards is the last whose key is less than this one. Null starts at
      * the very last.
      */
-    void standAbove(byte @Nullable [] key) {
+    void moveAbove(byte @Nullable [] key) {
         descend(key, true);
         at = leaf == null ? 0 : key == null ? leaf.size() : leaf.ceiling(key);
     }
@@ -100,10 +100,10 @@ final class TreeCursor implements Cursor {
                 return false;
             }
             if (reverse) {
-                standAbove(bound);
+                moveAbove(bound);
                 at--;
             } else {
-                standBefore(bound);
+                moveBefore(bound);
                 at++;
             }
         }
@@ -158,9 +158,9 @@ final class TreeCursor implements Cursor {
         if (outside) {
             rewind();
         } else if (reverse) {
-            standAbove(SortedArrays.behind(key)); // so that the key itself comes
+            moveAbove(SortedArrays.successor(key)); // so that the key itself comes
         } else {
-            standBefore(key);
+            moveBefore(key);
         }
     }
 

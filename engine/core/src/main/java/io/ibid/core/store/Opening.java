@@ -34,33 +34,33 @@ import org.slf4j.Logger;
  * peers would mistake its new commits for those that they have already seen under the same numbers. They then offer it
  * all documents again.
  *
- * @param isSettled whether this opening has written a new location marker. If not, the store needs one before its first
+ * @param hasNewMarker whether this opening has written a new location marker. If not, the store needs one before its first
  *     write
  */
-record Opening(Names names, Image image, long lease, boolean isSettled) {
+record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
     private static final Logger LOG = Logs.of(Opening.class);
 
     static Opening open(Storage storage, StoreIdentity identity, Clock clock, Randomness randomness) {
         Batch batch = new Batch();
-        boolean settles = true;
+        boolean writesMarker = true;
         if (isNew(storage)) {
             create(batch, identity, randomness);
         } else {
             Parts.recover(storage);
-            settles = claim(storage, batch, identity, randomness);
+            writesMarker = claim(storage, batch, identity, randomness);
             listDoubts(storage, batch, clock);
         }
-        if (settles) {
-            settle(storage, batch, identity.residence());
+        if (writesMarker) {
+            writeMarker(storage, batch, identity.residence());
         } else {
             // The writes of a killed process may not be durable yet. Readers may see them only after an fsync.
             storage.sync();
         }
-        return read(storage, settles);
+        return read(storage, writesMarker);
     }
 
     /** Writes the batch durably, together with a new location marker, which invalidates all older markers. */
-    static void settle(Storage storage, Batch batch, Residence residence) {
+    static void writeMarker(Storage storage, Batch batch, Residence residence) {
         String place = residence.mark();
         if (!place.isEmpty()) {
             batch.put(Keys.meta(Keys.PLACE), new ByteWriter(64).text(place).toByteArray());
@@ -70,11 +70,11 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         }
         storage.sync();
         if (!place.isEmpty()) {
-            residence.settled(place);
+            residence.onSaved(place);
         }
     }
 
-    private static Opening read(Storage storage, boolean isSettled) {
+    private static Opening read(Storage storage, boolean hasNewMarker) {
         Snapshot snapshot = storage.snapshot();
         try {
             Names names = Names.open(snapshot, storage);
@@ -89,7 +89,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
                     Recent.NONE,
                     IndexTable.load(snapshot),
                     FeedSet.load(snapshot));
-            return new Opening(names, image, Metadata.lease(snapshot), isSettled);
+            return new Opening(names, image, Metadata.lease(snapshot), hasNewMarker);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;

@@ -61,7 +61,7 @@ public final class Store implements AutoCloseable {
      */
     private @Nullable Supplier<@Nullable Commit> unfinished;
 
-    private boolean isSettled;
+    private boolean hasNewMarker;
     private volatile boolean areWritesCancelled;
     private boolean closed;
 
@@ -75,7 +75,7 @@ public final class Store implements AutoCloseable {
         this.storage = storage;
         this.identity = identity;
         this.randomness = randomness;
-        this.isSettled = opening.isSettled();
+        this.hasNewMarker = opening.hasNewMarker();
         this.names = opening.names();
         this.wall = wall;
         Published opened = new Published(opening.image(), systemRows);
@@ -253,7 +253,7 @@ public final class Store implements AutoCloseable {
         Published previous = head.newest();
         Published last = published;
         names = opening.names();
-        isSettled = opening.isSettled();
+        hasNewMarker = opening.hasNewMarker();
         unfinished = null;
         head.restartAt(
                 new Published(opening.image().withVersion(previous.image().version() + 1), systemRows),
@@ -300,10 +300,10 @@ public final class Store implements AutoCloseable {
         boolean isDatedAnew = Ablation.APPLYCLOCK.isOn();
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try (output) {
-            if (!isSettled) {
+            if (!hasNewMarker) {
                 // After this write, the old location marker would also match an older state of the store.
-                Opening.settle(storage, new Batch(), identity.residence());
-                isSettled = true;
+                Opening.writeMarker(storage, new Batch(), identity.residence());
+                hasNewMarker = true;
             }
             Applied applied = Apply.apply(
                     before, commitId, change, head.author(before.identity().epoch()), head.opening(), output);

@@ -48,7 +48,7 @@ class OpeningTest {
         }
 
         @Override
-        public void settled(String mark) {
+        public void onSaved(String mark) {
             marks.removeIf(other -> !other.equals(mark));
         }
     }

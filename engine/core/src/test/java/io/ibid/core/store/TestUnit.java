@@ -110,7 +110,7 @@ final class TestUnit implements IncomingUnit {
     }
 
     @Override
-    public boolean isForgottenUnseen(DocumentKey key) {
+    public boolean isEvictedUnseen(DocumentKey key) {
         return key.equals(forgotten);
     }
 

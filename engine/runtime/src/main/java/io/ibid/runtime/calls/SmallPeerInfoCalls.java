@@ -42,7 +42,7 @@ final class SmallPeerInfoCalls {
     }
 
     private void apply() {
-        database.smallPeerInfo().tell(isEnabled, metadata());
+        database.smallPeerInfo().configure(isEnabled, metadata());
         state.refresh();
     }
 

@@ -41,7 +41,7 @@ public final class SystemInfo implements SystemCollection {
         this.machine = machine;
         this.listening = listening;
         Clock clock = database.clock(); // the listener outlives the database, and must not keep it
-        Logs.tellErrorsTo((logger, message) -> RecentErrors.INSTANCE.add(clock.wallMs(), logger, message));
+        Logs.reportErrorsTo((logger, message) -> RecentErrors.INSTANCE.add(clock.wallMs(), logger, message));
     }
 
     private record Sample(long takenNs, List<Value.Struct> rows) {}

@@ -50,7 +50,7 @@ public final class Execution implements AutoCloseable {
             if (row == null) {
                 request.end(null);
             } else {
-                request.answered(1);
+                request.addRows(1);
             }
             return row;
         } catch (Throwable e) {
@@ -66,7 +66,7 @@ public final class Execution implements AutoCloseable {
         }
         try {
             List<ResultRow> rows = result.rest();
-            request.answered(rows.size());
+            request.addRows(rows.size());
             request.end(null);
             return rows;
         } catch (Throwable e) {

@@ -35,7 +35,7 @@ public final class Mesh {
      * @param metadata the application's own part; a JSON object
      */
     public void tellServers(boolean enabled, String metadata) {
-        loop.execute(() -> database.smallPeerInfo().tell(enabled, metadata));
+        loop.execute(() -> database.smallPeerInfo().configure(enabled, metadata));
     }
 
     /** What others are told about this device; null until it is introduced. */

@@ -108,7 +108,7 @@ public final class JsFiles implements HostFiles, Residence {
     }
 
     @Override
-    public void settled(String mark) {
+    public void onSaved(String mark) {
         if (host.settle(mark) < 0) {
             throw markFailure();
         }

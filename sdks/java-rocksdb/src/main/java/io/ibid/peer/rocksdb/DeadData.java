@@ -129,8 +129,8 @@ final class DeadData {
 
     private long bytesOnDisk(byte[] from, byte[] to) {
         try (Slice first = new Slice(from);
-                Slice behind = new Slice(to)) {
-            return database.getApproximateSizes(List.of(new Range(first, behind)), SizeApproximationFlag.INCLUDE_FILES)[
+                Slice after = new Slice(to)) {
+            return database.getApproximateSizes(List.of(new Range(first, after)), SizeApproximationFlag.INCLUDE_FILES)[
                     0];
         }
     }

@@ -168,7 +168,7 @@ final class Eraser implements AutoCloseable {
     }
 
     private void compact() throws IOException, RocksDBException {
-        if (!Flushes.haveRoom(directory, database)) {
+        if (!Flushes.haveSpace(directory, database)) {
             throw new IOException("the disk is too full for a flush");
         }
         checkpoint.run();

@@ -107,7 +107,7 @@ final class FileLengths implements Journal.Lengths {
         return true;
     }
 
-    synchronized void noteManifest() throws IOException {
+    synchronized void recordManifest() throws IOException {
         manifest = currentManifest(directory);
         try (AsynchronousFileChannel file =
                 AsynchronousFileChannel.open(directory.resolve(manifest), StandardOpenOption.WRITE)) {
@@ -137,18 +137,18 @@ final class FileLengths implements Journal.Lengths {
     }
 
     @Override
-    public synchronized void noteSyncedEnd(long position) throws IOException {
+    public synchronized void recordSyncedEnd(long position) throws IOException {
         syncedEnd = position;
         write();
     }
 
     @Override
-    public synchronized Map<String, Long> noted() {
+    public synchronized Map<String, Long> recorded() {
         return new TreeMap<>(journal);
     }
 
     @Override
-    public synchronized void note(String file, long length) throws IOException {
+    public synchronized void record(String file, long length) throws IOException {
         if (length > journal.getOrDefault(file, 0L) || isStale) {
             journal.merge(file, length, Math::max);
             write();
@@ -156,7 +156,7 @@ final class FileLengths implements Journal.Lengths {
     }
 
     @Override
-    public synchronized void forget(Collection<String> files) throws IOException {
+    public synchronized void remove(Collection<String> files) throws IOException {
         if (journal.keySet().removeAll(files) || isStale) {
             write();
         }

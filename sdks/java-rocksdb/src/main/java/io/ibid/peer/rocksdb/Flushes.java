@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 final class Flushes {
     private Flushes() {}
 
-    static boolean haveRoom(Path directory, RocksDB database) {
+    static boolean haveSpace(Path directory, RocksDB database) {
         try {
             return FreeSpace.of(directory) >= database.getLongProperty("rocksdb.cur-size-all-mem-tables");
         } catch (RocksDBException cause) {

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Gate {
 
     /** The sign bit of {@link #state}; the other bits count the callers inside. */
-    private static final long SHUT = Long.MIN_VALUE;
+    private static final long CLOSED = Long.MIN_VALUE;
 
     private static final long WAIT_NS = 20_000;
 
@@ -45,19 +45,19 @@ final class Gate {
     /**
      * Rejects all further callers, and waits until those inside have left. Returns false if the gate was already shut.
      */
-    boolean shut() {
-        long before = state.getAndUpdate(inside -> inside | SHUT);
+    boolean close() {
+        long before = state.getAndUpdate(inside -> inside | CLOSED);
         if (before < 0) {
             return false;
         }
-        while (state.get() != SHUT) {
+        while (state.get() != CLOSED) {
             LockSupport.parkNanos(this, WAIT_NS);
         }
         return true;
     }
 
-    /** Undoes {@link #shut}. Only the thread that shut the gate may call this. */
+    /** Undoes {@link #close}. Only the thread that shut the gate may call this. */
     void reopen() {
-        state.getAndUpdate(inside -> inside & ~SHUT);
+        state.getAndUpdate(inside -> inside & ~CLOSED);
     }
 }

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * replays exactly the entries after that position. No entry is applied twice, because {@code removeOnce} requires that
  * the key was put only once.
  */
-final class JournalledWrites implements Writes, Journal.Home {
+final class JournalledWrites implements Writes, Journal.Owner {
 
     private static final Logger LOG = Logs.of(JournalledWrites.class);
 
@@ -64,7 +64,7 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** The number of bulk writes so far, and how many of them the recorded length of the manifest covers. */
     private volatile long ingested;
 
-    private final AtomicLong notedIngested = new AtomicLong();
+    private final AtomicLong recordedIngested = new AtomicLong();
 
     /** Opens the journal, and replays the entries that earlier processes have left in it. */
     JournalledWrites(DiskFolder folder, RocksDB database, Settings settings, FileLengths lengths, StoreSize size)
@@ -80,7 +80,7 @@ final class JournalledWrites implements Writes, Journal.Home {
             if (journal.recover(this::apply)) {
                 checkpointed = journal.next();
                 lengths.beginAt(checkpointed);
-            } else if (Flushes.haveRoom(directory, database)) { // on a full disk the store still opens for reading
+            } else if (Flushes.haveSpace(directory, database)) { // on a full disk the store still opens for reading
                 checkpoint();
             }
             journal.doubts().forEach(doubt -> LOG.warn("In the store {}, {}", directory, doubt));
@@ -93,15 +93,15 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** Writes the batch. Writes are serialized, or else the journal and RocksDB would disagree about their order. */
     @Override
     public synchronized void write(byte[] batch) throws IOException {
-        settleRecovered();
+        flushRecovered();
         syncIfOversized();
         journal.append(batch, position -> apply(batch, position));
         uncheckedBytes += batch.length;
     }
 
-    private synchronized void settleRecovered() throws IOException {
+    private synchronized void flushRecovered() throws IOException {
         if (checkpointed < 0) {
-            if (!Flushes.haveRoom(directory, database)) {
+            if (!Flushes.haveSpace(directory, database)) {
                 throw new IOException(
                         "no space left for the SST file that must replace the journal of an earlier process");
             }
@@ -139,7 +139,7 @@ final class JournalledWrites implements Writes, Journal.Home {
 
     @Override
     public void resume() throws IOException {
-        settleRecovered();
+        flushRecovered();
         sync();
         journal.reserve(RESUME_BYTES);
     }
@@ -162,10 +162,10 @@ final class JournalledWrites implements Writes, Journal.Home {
      */
     @Override
     public void sync() throws IOException {
-        noteIngested();
+        recordIngested();
         if (!journal.isSuspect()) {
             journal.sync();
-        } else if (Flushes.haveRoom(directory, database)) {
+        } else if (Flushes.haveSpace(directory, database)) {
             checkpoint();
         } else {
             throw new IOException("no space left for the SST file that must replace the journal after a failed fsync");
@@ -176,17 +176,17 @@ final class JournalledWrites implements Writes, Journal.Home {
      * Records the manifest's length after a bulk write. RocksDB has fsynced the manifest, but without its length a
      * truncated one would pass for the state before the bulk write.
      */
-    private void noteIngested() throws IOException {
+    private void recordIngested() throws IOException {
         long wanted = ingested;
-        if (notedIngested.get() < wanted) {
-            lengths.noteManifest();
-            notedIngested.accumulateAndGet(wanted, Math::max);
+        if (recordedIngested.get() < wanted) {
+            lengths.recordManifest();
+            recordedIngested.accumulateAndGet(wanted, Math::max);
         }
     }
 
     @Override
     public long syncs() {
-        return journal.syncs() + notedIngested.get();
+        return journal.syncs() + recordedIngested.get();
     }
 
     @Override
@@ -201,7 +201,7 @@ final class JournalledWrites implements Writes, Journal.Home {
 
     @Override
     public long journalBytes() {
-        return lengths.noted().values().stream().mapToLong(Long::longValue).sum();
+        return lengths.recorded().values().stream().mapToLong(Long::longValue).sum();
     }
 
     @Override
@@ -210,12 +210,12 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     @Override
-    public long settled() {
+    public long flushedPosition() {
         try {
             byte[] stored = database.get(onlyFiles, Reserved.POSITION);
             long position = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
             if (position > marked) {
-                lengths.noteManifest(); // before the journal lets go of it
+                lengths.recordManifest(); // before the journal lets go of it
                 marked = position;
             }
             return position;
@@ -227,7 +227,7 @@ final class JournalledWrites implements Writes, Journal.Home {
     }
 
     @Override
-    public void settle() {
+    public void flush() {
         try {
             database.flush(untilDone);
         } catch (RocksDBException cause) {
@@ -237,20 +237,20 @@ final class JournalledWrites implements Writes, Journal.Home {
 
     @Override
     public synchronized void checkpoint() throws IOException {
-        noteIngested();
+        recordIngested();
         if (journal.next() != checkpointed) {
             if (!journal.isSuspect()) {
                 journal.sync(); // if the flush fails, later entries must begin at the position that it records
             }
-            settleAll();
+            flushAll();
             checkpointed = journal.next();
         }
     }
 
-    private void settleAll() throws IOException {
+    private void flushAll() throws IOException {
         apply(BatchForm.of(new Batch()), journal.next());
-        settle();
-        lengths.noteManifest();
+        flush();
+        lengths.recordManifest();
         journal.clear();
         lengths.beginAt(journal.next());
     }

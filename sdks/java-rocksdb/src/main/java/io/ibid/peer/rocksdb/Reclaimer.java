@@ -94,7 +94,7 @@ final class Reclaimer implements AutoCloseable {
         if (DiskThreshold.MEMTABLE_REMOVAL_CHECK_BYTES.isReachedBy(total - countedAt)) {
             countedAt = total;
             if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(property("rocksdb.num-deletes-active-mem-table"))
-                    && Flushes.haveRoom(directory, database)) {
+                    && Flushes.haveSpace(directory, database)) {
                 flushInBackground();
             }
         }
@@ -156,7 +156,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void reclaim() {
         try {
-            if (!Flushes.haveRoom(directory, database)) {
+            if (!Flushes.haveSpace(directory, database)) {
                 LOG.debug("The disk is too full to reclaim space in the store {}", directory);
                 return;
             }

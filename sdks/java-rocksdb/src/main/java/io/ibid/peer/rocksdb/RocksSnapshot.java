@@ -83,9 +83,9 @@ final class RocksSnapshot implements Snapshot {
     public long weight(byte[] from, byte[] to) {
         gate.enter();
         try (Slice first = new Slice(from);
-                Slice behind = new Slice(to)) {
+                Slice after = new Slice(to)) {
             return database.getApproximateSizes(
-                            List.of(new Range(first, behind)),
+                            List.of(new Range(first, after)),
                             SizeApproximationFlag.INCLUDE_FILES,
                             SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
         } finally {
@@ -95,11 +95,11 @@ final class RocksSnapshot implements Snapshot {
 
     @Override
     public void close() {
-        if (!gate.shut()) {
+        if (!gate.close()) {
             return;
         }
-        List<RocksCursor> forgotten = new ArrayList<>(cursors);
-        forgotten.forEach(RocksCursor::close);
+        List<RocksCursor> unclosed = new ArrayList<>(cursors);
+        unclosed.forEach(RocksCursor::close);
         pointReads.close();
         database.releaseSnapshot(snapshot);
         snapshot.close();

@@ -110,7 +110,7 @@ public final class RocksStorage implements Storage {
             throw Failures.of(this.directory, "open", cause);
         }
         settings = new Settings(profile);
-        makeRoomToOpen();
+        freeSpaceToOpen();
         try {
             database = RocksDB.open(settings.options, pinned.path().toString());
         } catch (RocksDBException cause) {
@@ -149,7 +149,7 @@ public final class RocksStorage implements Storage {
      * Frees disk space for the opening, at which RocksDB writes a manifest, its options and its log. It never reads the
      * old options and logs.
      */
-    private void makeRoomToOpen() {
+    private void freeSpaceToOpen() {
         if (FreeSpace.of(directory) < settings.memtableBytes) {
             settings.options.setAllowFAllocate(false); // the manifest would take megabytes ahead
             settings.options.setDisableAutoCompactions(true);
@@ -421,7 +421,7 @@ public final class RocksStorage implements Storage {
      */
     @Override
     public void close() {
-        if (!gate.shut()) {
+        if (!gate.close()) {
             return;
         }
         if (!snapshots.isEmpty()) {
@@ -454,14 +454,14 @@ public final class RocksStorage implements Storage {
      * may not fit. If it fails, the journal stays.
      */
     private void finish() throws IOException {
-        boolean hasRoom = Flushes.haveRoom(directory, database);
-        if (!hasRoom) {
+        boolean hasSpace = Flushes.haveSpace(directory, database);
+        if (!hasSpace) {
             writes.sync();
         }
         try {
             writes.checkpoint();
         } catch (IbidException cause) {
-            if (hasRoom) {
+            if (hasSpace) {
                 throw cause;
             }
             LOG.warn("The store {} keeps its journal: {}", directory, cause.getMessage());

@@ -75,9 +75,9 @@ final class StorageSalvage {
             }
         }
         boolean areTablesWhole = !report.hasLosses();
-        Journal.Replay replay = (entry, behind) -> replay(BatchForm.read(entry), areTablesWhole);
+        Journal.Replay replay = (entry, end) -> replay(BatchForm.read(entry), areTablesWhole);
         Journal.salvage(
-                new DiskFolder(directory), lengths.noted(), false, lengths.syncedEnd(), position, replay, report);
+                new DiskFolder(directory), lengths.recorded(), false, lengths.syncedEnd(), position, replay, report);
         if (Eraser.isPendingIn(directory)) {
             report.keepNoFiles();
         }

@@ -58,7 +58,7 @@ final class TableSalvage {
                 break;
             }
             byte[] before = reached;
-            reached = keyBehind(failure, before);
+            reached = keyAfter(failure, before);
             gap.accept(before, reached == null ? new byte[0] : firstKeyFrom(reached));
         }
     }
@@ -87,22 +87,22 @@ final class TableSalvage {
      *
      * @param reached a key before the block or in it
      */
-    private byte @Nullable [] keyBehind(String failure, byte[] reached) {
+    private byte @Nullable [] keyAfter(String failure, byte[] reached) {
         KeyNumbers keys = new KeyNumbers(reached.length + SEARCH_BYTES);
         BigInteger inside = keys.number(reached);
-        BigInteger behind = keys.last();
-        for (BigInteger middle = KeyNumbers.middle(inside, behind);
+        BigInteger after = keys.last();
+        for (BigInteger middle = KeyNumbers.middle(inside, after);
                 !middle.equals(inside);
-                middle = KeyNumbers.middle(inside, behind)) {
+                middle = KeyNumbers.middle(inside, after)) {
             try (SstFileReaderIterator entries = iteratorAt(keys.key(middle))) {
                 if (failure.equals(failureOf(entries))) {
                     inside = middle;
                 } else {
-                    behind = middle;
+                    after = middle;
                 }
             }
         }
-        return behind.equals(keys.last()) ? null : keys.key(behind);
+        return after.equals(keys.last()) ? null : keys.key(after);
     }
 
     /**

@@ -150,7 +150,7 @@ final class SharedAttachments {
                 LOG.error(
                         "Neither this server nor the object store has the attachment {}, so it is missing until a device or an upload brings it",
                         content);
-                BlobTable.forget(state, id, lost);
+                BlobTable.removeBlob(state, id, lost);
             }
         });
         return lost;

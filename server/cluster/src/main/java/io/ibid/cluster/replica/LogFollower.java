@@ -134,7 +134,7 @@ final class LogFollower {
     private void diverge(DivergenceException cause) {
         try {
             appliedOffset = store.position().offset();
-            ReplicaFolder.noteDivergence(store.folder(), String.valueOf(cause.getMessage()), store.cipher());
+            ReplicaFolder.recordDivergence(store.folder(), String.valueOf(cause.getMessage()), store.cipher());
         } catch (IbidException e) {
             LOG.error("Cannot note in {} that the log has lost records: {}", store.folder(), e.getMessage());
         } finally {

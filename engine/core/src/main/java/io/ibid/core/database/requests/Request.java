@@ -31,7 +31,7 @@ public final class Request {
     private volatile long endNs;
     private volatile @Nullable String errorCode;
     private volatile @Nullable String qualifier;
-    private boolean told;
+    private boolean wasLoggedAsSlow;
     /** The memory that the plan holds, if it is kept after the end; otherwise 0. */
     private long keptPlanBytes;
 
@@ -102,16 +102,16 @@ public final class Request {
     }
 
     /** Adds to the number of returned rows. */
-    public void answered(int count) {
+    public void addRows(int count) {
         rows.lazySet(rows.get() + count);
     }
 
     /** Logs the request once if it has become slow. Called periodically while it runs. */
     public void check() {
         long elapsedNs = requests.nanoTime() - startNs;
-        if (!told && requests.isSlow(elapsedNs)) {
-            told = true;
-            requests.tellSlow(this, elapsedNs, false);
+        if (!wasLoggedAsSlow && requests.isSlow(elapsedNs)) {
+            wasLoggedAsSlow = true;
+            requests.logSlow(this, elapsedNs, false);
         }
     }
 
@@ -134,8 +134,8 @@ public final class Request {
             plan = null;
         }
         qualifier = requests.ended(this, elapsedNs, cause != null);
-        if (told || requests.isSlow(elapsedNs)) {
-            requests.tellSlow(this, elapsedNs, true);
+        if (wasLoggedAsSlow || requests.isSlow(elapsedNs)) {
+            requests.logSlow(this, elapsedNs, true);
         }
     }
 

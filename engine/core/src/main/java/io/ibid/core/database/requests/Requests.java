@@ -119,8 +119,8 @@ public final class Requests {
         history.put(request.number(), request);
         kept.incrementAndGet();
         memory.reserve(request.memoryBytes());
-        long room = parameters.current().get(Catalogue.DQL_REQUEST_HISTORY_SIZE);
-        while (kept.get() > room || memory.usedBytes() > memory.allowanceBytes()) {
+        long capacity = parameters.current().get(Catalogue.DQL_REQUEST_HISTORY_SIZE);
+        while (kept.get() > capacity || memory.usedBytes() > memory.allowanceBytes()) {
             Map.Entry<Long, Request> oldest = history.firstEntry();
             if (oldest == null) {
                 return;
@@ -143,7 +143,7 @@ public final class Requests {
         return seconds > 0 && elapsedNs >= TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    void tellSlow(Request request, long elapsedNs, boolean hasEnded) {
+    void logSlow(Request request, long elapsedNs, boolean hasEnded) {
         LOG.warn(
                 "A slow statement {} for {} ms: {}",
                 hasEnded ? "ran" : "has been running",

@@ -46,7 +46,7 @@ final class CachedSnapshot implements Snapshot {
             return value(page, key);
         }
         byte[] value = storage.get(key);
-        if (value != null && isNewest() && cache.takesLookup()) {
+        if (value != null && isNewest() && cache.admitsLookup()) {
             readAround(key);
         }
         return value;
@@ -104,7 +104,7 @@ final class CachedSnapshot implements Snapshot {
 
     /** Caches a page that a scan has read, if there is space. */
     void offer(Page page) {
-        if (cache.takesPage()) {
+        if (cache.admitsPage()) {
             cache.add(version, page);
         }
     }
@@ -116,7 +116,7 @@ final class CachedSnapshot implements Snapshot {
         return !reverse
                         && to != null
                         && cache.tables().holds(from, to)
-                        && (pages().covering(from) != null || cache.takesPage())
+                        && (pages().covering(from) != null || cache.admitsPage())
                 ? new CachedCursor(this, from, to)
                 : storage.scan(from, to, reverse);
     }

@@ -33,7 +33,7 @@ public final class CachedStorage implements Storage {
         long version = cache.state().version();
         Snapshot snapshot = storage.snapshot();
         boolean isKnown =
-                version != PageCache.UNSETTLED && version == cache.state().version();
+                version != PageCache.WRITING && version == cache.state().version();
         return isKnown ? new CachedSnapshot(snapshot, version, cache) : snapshot;
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class PageCache {
     /** The version while a write is in flight. */
-    static final long UNSETTLED = -1;
+    static final long WRITING = -1;
 
     /** While there is space, one in this many lookups reads and caches a whole page. */
     private static final int LOOKUPS_PER_PAGE = 4;
@@ -35,7 +35,7 @@ final class PageCache {
     /** The cache counts as full when less than one part in this many is free. */
     private static final int FULL_SHARE = 16;
 
-    private static final int LOOKS_FOR_VICTIM = 8;
+    private static final int VICTIM_PROBES = 8;
 
     /** This many outdated snapshots keep their pages. Each may have a whole cache of pages that no other has. */
     private static final int OUTDATED_SNAPSHOTS = 4;
@@ -58,7 +58,7 @@ final class PageCache {
     private final Queue<CachedSnapshot> outdated = new ConcurrentLinkedQueue<>();
 
     /** Counts the candidates for admission. Threads may race here, because a lost count does no harm. */
-    private int wishes;
+    private int candidates;
 
     /** The CLOCK hand, where the search for a page to evict begins. Races do no harm here either. */
     private int hand;
@@ -72,7 +72,7 @@ final class PageCache {
     /** Drops all pages, except those that a write in flight holds. */
     private void clear() {
         State before = state.getAndUpdate(current -> new State(current.version(), Pages.none()));
-        if (before.version() != UNSETTLED) {
+        if (before.version() != WRITING) {
             memory.set(0);
         }
     }
@@ -99,7 +99,7 @@ final class PageCache {
      * failed write, the cache has no version.
      */
     Pages begin(Batch batch) {
-        Pages before = state.getAndSet(new State(UNSETTLED, Pages.none())).pages();
+        Pages before = state.getAndSet(new State(WRITING, Pages.none())).pages();
         newest++;
         for (Batch.Operation operation : batch.operations()) {
             if (tables.holds(operation.key())) {
@@ -113,7 +113,7 @@ final class PageCache {
 
     /** As {@link #begin}, for a write whose keys are unknown. */
     Pages beginBulkWrite() {
-        state.set(new State(UNSETTLED, Pages.none()));
+        state.set(new State(WRITING, Pages.none()));
         lastBulkWrite = ++newest;
         return Pages.none();
     }
@@ -124,17 +124,17 @@ final class PageCache {
     }
 
     /** Whether a page that a scan reads anyway should be kept. */
-    boolean takesPage() {
-        return hasRoom() || ++wishes % PAGES_PER_EXCHANGE == 0;
+    boolean admitsPage() {
+        return hasCapacity() || ++candidates % PAGES_PER_EXCHANGE == 0;
     }
 
     /** Whether a lookup should read a page. */
-    boolean takesLookup() {
-        return ++wishes % (hasRoom() ? LOOKUPS_PER_PAGE : LOOKUPS_PER_PAGE * PAGES_PER_EXCHANGE) == 0;
+    boolean admitsLookup() {
+        return ++candidates % (hasCapacity() ? LOOKUPS_PER_PAGE : LOOKUPS_PER_PAGE * PAGES_PER_EXCHANGE) == 0;
     }
 
     /** Whether the cache is not full. One that has just evicted a page still counts as full. */
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         Pages pages = state().pages();
         long bytesMax = bytesMax();
         long pagesMax = QueryThreshold.PAGE_CACHE_PAGES.value();
@@ -144,7 +144,7 @@ final class PageCache {
     /** Caches a page that was read in this version, if it is still valid. */
     void add(long version, Page page) {
         State current = state();
-        if (current.version() == UNSETTLED || page.bytes() > bytesMax() / 4 || isWrittenSince(version, page)) {
+        if (current.version() == WRITING || page.bytes() > bytesMax() / 4 || isWrittenSince(version, page)) {
             return;
         }
         Pages pages = within(current.pages().with(page));
@@ -162,7 +162,7 @@ final class PageCache {
         Pages kept = pages;
         long bytesMax = bytesMax();
         while (kept.bytes() > bytesMax || QueryThreshold.PAGE_CACHE_PAGES.isExceededBy(kept.size())) {
-            kept = kept.without(hand++, LOOKS_FOR_VICTIM);
+            kept = kept.without(hand++, VICTIM_PROBES);
         }
         return kept;
     }

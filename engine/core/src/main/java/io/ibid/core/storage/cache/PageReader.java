@@ -50,7 +50,7 @@ final class PageReader implements AutoCloseable {
                 bytes += key.length + values[size].length;
                 size++;
             }
-            next = SortedArrays.behind(keys[size - 1]);
+            next = SortedArrays.successor(keys[size - 1]);
         } catch (IbidException unreadable) {
             if (size == 0) {
                 throw unreadable;
@@ -58,7 +58,7 @@ final class PageReader implements AutoCloseable {
         }
         return Page.of(
                 from,
-                SortedArrays.behind(keys[size - 1]),
+                SortedArrays.successor(keys[size - 1]),
                 Arrays.copyOf(keys, size),
                 Arrays.copyOf(values, size),
                 bytes);

@@ -70,22 +70,22 @@ final class Pages {
      */
     Pages with(Page page) {
         int before = floor(page.from());
-        int behind = before + 1;
+        int after = before + 1;
         boolean overlaps = (before >= 0 && Arrays.compareUnsigned(page.from(), pages[before].to()) < 0)
-                || (behind < pages.length && Arrays.compareUnsigned(pages[behind].from(), page.to()) < 0);
+                || (after < pages.length && Arrays.compareUnsigned(pages[after].from(), page.to()) < 0);
         if (overlaps) {
             return this;
         }
         Page merged = page;
-        int first = behind;
-        int rest = behind;
+        int first = after;
+        int rest = after;
         if (before >= 0 && isOneStretch(pages[before], merged)) {
             merged = pages[before].and(merged);
             first = before;
         }
-        if (behind < pages.length && isOneStretch(merged, pages[behind])) {
-            merged = merged.and(pages[behind]);
-            rest = behind + 1;
+        if (after < pages.length && isOneStretch(merged, pages[after])) {
+            merged = merged.and(pages[after]);
+            rest = after + 1;
         }
         Page[] next = new Page[first + 1 + pages.length - rest];
         System.arraycopy(pages, 0, next, 0, first);
@@ -104,9 +104,9 @@ final class Pages {
      * Returns these pages without one victim: the first page from this index on that was not used since the last round,
      * or the last one examined if the search finds none soon.
      */
-    Pages without(int place, int looks) {
+    Pages without(int place, int probes) {
         int victim = Math.floorMod(place, pages.length);
-        for (int i = 0; i < looks && pages[victim].takeUse(); i++) {
+        for (int i = 0; i < probes && pages[victim].takeUse(); i++) {
             victim = (victim + 1) % pages.length;
         }
         Page[] rest = new Page[pages.length - 1];

@@ -17,20 +17,20 @@ final class Entries implements AutoCloseable {
     /** The position of the next byte to read. */
     private long position;
 
-    private final long behind;
+    private final long limit;
     private final byte[] piece = new byte[PIECE_BLOCKS * Block.BYTES];
     /** The first block in the buffer {@link #piece}. */
     private long pieceFirst;
 
-    private long pieceBehind;
+    private long pieceLimit;
     private @Nullable Run run;
     private @Nullable OpenFile handle;
 
-    Entries(Folder folder, List<Run> runs, long position, long behindNumber) {
+    Entries(Folder folder, List<Run> runs, long position, long limitNumber) {
         this.folder = folder;
         this.runs = runs;
         this.position = position;
-        this.behind = behindNumber * Block.CONTENT_BYTES;
+        this.limit = limitNumber * Block.CONTENT_BYTES;
     }
 
     /** Returns the position after the entry that was read last. */
@@ -42,7 +42,7 @@ final class Entries implements AutoCloseable {
     byte @Nullable [] next() throws IOException {
         long length = 0;
         while (length == 0) {
-            if (position >= behind) {
+            if (position >= limit) {
                 return null;
             }
             length = length();
@@ -51,7 +51,7 @@ final class Entries implements AutoCloseable {
                 position = Block.boundary(position);
             }
         }
-        if (length > behind - position) {
+        if (length > limit - position) {
             return null;
         }
         byte[] entry = new byte[Math.toIntExact(length)];
@@ -67,7 +67,7 @@ final class Entries implements AutoCloseable {
 
     private long length() throws IOException {
         long length = 0;
-        for (int shift = 0; position < behind; shift += 7) {
+        for (int shift = 0; position < limit; shift += 7) {
             byte next = piece[load()];
             position++;
             length |= (next & 0x7fL) << shift;
@@ -85,7 +85,7 @@ final class Entries implements AutoCloseable {
     /** Loads the block of the next byte if necessary, and returns that byte's offset in the buffer. */
     private int load() throws IOException {
         long number = position / Block.CONTENT_BYTES;
-        if (number < pieceFirst || number >= pieceBehind) {
+        if (number < pieceFirst || number >= pieceLimit) {
             Run at = runOf(number);
             if (handle == null || !at.equals(run)) {
                 close();
@@ -97,14 +97,14 @@ final class Entries implements AutoCloseable {
                 FlippedBit.flip(piece, 0, at.flippedBit());
             }
             pieceFirst = number;
-            pieceBehind = Math.min(at.behind(), number + PIECE_BLOCKS);
+            pieceLimit = Math.min(at.limit(), number + PIECE_BLOCKS);
         }
         return (int) (number - pieceFirst) * Block.BYTES + Block.HEADER_BYTES + place();
     }
 
     private Run runOf(long number) {
         return runs.stream()
-                .filter(candidate -> candidate.first() <= number && number < candidate.behind())
+                .filter(candidate -> candidate.first() <= number && number < candidate.limit())
                 .findFirst()
                 .orElseThrow();
     }

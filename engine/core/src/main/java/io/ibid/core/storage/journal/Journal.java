@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #sync}.
  *
  * <p>Entries gather in memory, and a sync writes and fsyncs all of them at once. No other thread touches the file
- * meanwhile, since that would slow the disk. Once all entries of a file are durable in the {@link Home}, the file is
+ * meanwhile, since that would slow the disk. Once all entries of a file are durable in the {@link Owner}, the file is
  * reused from its beginning.
  *
  * <p>An append reserves the space of its entry first, so a full disk rejects the entry and leaves the journal intact. A
@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class Journal implements AutoCloseable {
 
     /** The files to which the journal's owner finally flushes the entries. */
-    public interface Home {
+    public interface Owner {
         /** Returns the position up to which all entries are durably flushed. */
-        long settled();
+        long flushedPosition();
 
         /**
          * Flushes all entries so far, because the journal has many files. An implementation that bounds the journal
          * itself may do nothing.
          */
-        void settle();
+        void flush();
 
         Lengths lengths();
     }
@@ -53,7 +53,7 @@ public final class Journal implements AutoCloseable {
      */
     public interface Lengths {
         /** Returns the recorded lengths by file name. */
-        Map<String, Long> noted();
+        Map<String, Long> recorded();
 
         /**
          * Returns whether this record cannot be lost or outdated by itself, so that a file without a length holds
@@ -71,17 +71,17 @@ public final class Journal implements AutoCloseable {
             return -1;
         }
 
-        /** Returns the last position given to {@link #noteSyncedEnd}, or 0. The noted files must reach it. */
+        /** Returns the last position given to {@link #recordSyncedEnd}, or 0. The recorded files must reach it. */
         long syncedEnd();
 
         /** Records durably that all entries before this position were fsynced. */
-        void noteSyncedEnd(long position) throws IOException;
+        void recordSyncedEnd(long position) throws IOException;
 
         /** Records durably that a file has this length. Costs nothing if that is already recorded. */
-        void note(String file, long length) throws IOException;
+        void record(String file, long length) throws IOException;
 
         /** Records durably that these files are about to be deleted. */
-        void forget(Collection<String> files) throws IOException;
+        void remove(Collection<String> files) throws IOException;
     }
 
     /** Receives the entries that an earlier process has left. */
@@ -109,7 +109,7 @@ public final class Journal implements AutoCloseable {
     }
 
     private final Folder folder;
-    private final Home home;
+    private final Owner owner;
 
     /** Held while a sync is in flight; taken before the other monitors. */
     private final Object syncing = new Object();
@@ -153,10 +153,10 @@ public final class Journal implements AutoCloseable {
      *
      * @param fileBytes the approximate length of its files; a single entry may be longer
      */
-    public Journal(Folder folder, long fileBytes, Home home) {
+    public Journal(Folder folder, long fileBytes, Owner owner) {
         this.folder = folder;
-        this.home = home;
-        this.segments = new Segments(folder, fileBytes, home);
+        this.owner = owner;
+        this.segments = new Segments(folder, fileBytes, owner);
     }
 
     /**
@@ -169,23 +169,23 @@ public final class Journal implements AutoCloseable {
      *     or missing
      */
     public boolean recover(Replay replay) throws IOException {
-        long settled = home.settled();
+        long flushed = owner.flushedPosition();
         JournalRecovery recovery = JournalRecovery.read(
-                folder, home.lengths().noted(), home.lengths().areComplete(), settled);
+                folder, owner.lengths().recorded(), owner.lengths().areComplete(), flushed);
         recovery.requireWhole();
-        recovery.checkAge(home.lengths().noted().keySet(), home.lengths().begin());
-        recovery.checkEnd(home.lengths().noted().keySet(), home.lengths().syncedEnd());
+        recovery.checkAge(owner.lengths().recorded().keySet(), owner.lengths().begin());
+        recovery.checkEnd(owner.lengths().recorded().keySet(), owner.lengths().syncedEnd());
         for (String file : recovery.doubts().keySet()) {
             KeptFiles.keep(folder, file, folder);
         }
-        noteDoubts(recovery.doubts());
+        recordDoubts(recovery.doubts());
         recovery.replay(replay);
-        restart(Math.max(Block.boundary(settled), recovery.behind()));
+        restart(Math.max(Block.boundary(flushed), recovery.limit()));
         recoveredEnds.putAll(recovery.fileEnds());
-        return recovery.isEmpty() && next() == settled;
+        return recovery.isEmpty() && next() == flushed;
     }
 
-    private void noteDoubts(SortedMap<String, String> found) throws IOException {
+    private void recordDoubts(SortedMap<String, String> found) throws IOException {
         SortedMap<String, String> all = new TreeMap<>(found);
         DoubtMarks.read(folder).forEach(file -> all.putIfAbsent(file, DoubtMarks.sentence(file)));
         doubts = List.copyOf(all.values());
@@ -211,7 +211,7 @@ public final class Journal implements AutoCloseable {
     /**
      * Replays all intact entries of a journal that may be damaged, from a position on. Changes no file.
      *
-     * @param lengths as {@link Lengths#noted}
+     * @param lengths as {@link Lengths#recorded}
      * @param areComplete as {@link Lengths#areComplete}
      * @param syncedEnd as {@link Lengths#syncedEnd}
      * @return a position after all data that was ever written
@@ -229,7 +229,7 @@ public final class Journal implements AutoCloseable {
         recovery.checkEnd(lengths.keySet(), syncedEnd);
         recovery.salvage(replay, report);
         DoubtMarks.read(folder).forEach(file -> report.lose(DoubtMarks.sentence(file)));
-        return Math.max(Block.boundary(position), recovery.behind());
+        return Math.max(Block.boundary(position), recovery.limit());
     }
 
     /** Returns the names of a journal's files in the folder. */
@@ -241,7 +241,7 @@ public final class Journal implements AutoCloseable {
      * Returns the files that {@link #recover} has read. They may be deleted through the result until {@link #clear}.
      */
     public RecoveredFiles recoveredFiles() {
-        return new RecoveredFiles(folder, home, recoveredEnds);
+        return new RecoveredFiles(folder, owner, recoveredEnds);
     }
 
     /** Returns the position from which entries continue after {@link #clear}. */
@@ -258,8 +258,8 @@ public final class Journal implements AutoCloseable {
             synchronized (writing) {
                 segments.close();
                 List<String> files = Segments.names(folder);
-                home.lengths()
-                        .forget(List.copyOf(home.lengths().noted().keySet())); // also one that others have removed
+                owner.lengths()
+                        .remove(List.copyOf(owner.lengths().recorded().keySet())); // also one that others have removed
                 for (String file : files) {
                     folder.delete(file);
                 }
@@ -314,12 +314,12 @@ public final class Journal implements AutoCloseable {
             long from = firstWaiting();
             Segment segment = segments.current();
             segment.reserve(Math.ceilDiv(position() + bytes - from, Block.CONTENT_BYTES) * Block.BYTES);
-            noteRoom(segment, from);
+            updateReserved(segment, from);
         }
     }
 
-    private void noteRoom(Segment segment, long position) {
-        reserved = position + segment.room() / Block.BYTES * Block.CONTENT_BYTES;
+    private void updateReserved(Segment segment, long position) {
+        reserved = position + segment.freeBytes() / Block.BYTES * Block.CONTENT_BYTES;
     }
 
     /** Returns once all entries are on disk whose {@link #append} returned before this call. */
@@ -327,15 +327,15 @@ public final class Journal implements AutoCloseable {
         long wanted = position();
         synchronized (syncing) {
             if (durable < wanted) {
-                long behind;
+                long end;
                 Segment segment;
                 synchronized (writing) {
-                    behind = write();
+                    end = write();
                     segment = Objects.requireNonNull(written);
                 }
-                home.lengths().note(segment.name(), force(segment));
-                durable = behind;
-                syncedEnd = behind;
+                owner.lengths().record(segment.name(), force(segment));
+                durable = end;
+                syncedEnd = end;
                 syncs++;
                 if (hasDoubtMarks) {
                     DoubtMarks.delete(folder);
@@ -352,8 +352,9 @@ public final class Journal implements AutoCloseable {
      */
     public void recordSyncedEnd() throws IOException {
         long position = syncedEnd;
-        if (position > home.lengths().syncedEnd() && !home.lengths().noted().isEmpty()) {
-            home.lengths().noteSyncedEnd(position);
+        if (position > owner.lengths().syncedEnd()
+                && !owner.lengths().recorded().isEmpty()) {
+            owner.lengths().recordSyncedEnd(position);
         }
     }
 
@@ -429,7 +430,7 @@ public final class Journal implements AutoCloseable {
             framing.write(group.entries, group.from / Block.CONTENT_BYTES, durable / Block.CONTENT_BYTES, segment);
             unwritten = null;
             written = segment;
-            noteRoom(segment, firstWaiting());
+            updateReserved(segment, firstWaiting());
         } catch (IOException | RuntimeException | Error cause) {
             reserved = 0;
             throw cause;

@@ -49,7 +49,7 @@ final class JournalRecovery {
     private final SortedMap<String, String> doubts = new TreeMap<>();
 
     private boolean isEmpty = true;
-    private long behind;
+    private long limit;
 
     private JournalRecovery(Folder folder, long position) {
         this.folder = folder;
@@ -69,8 +69,8 @@ final class JournalRecovery {
         }
         recovery.collectRuns();
         recovery.isEmpty = recovery.files.isEmpty();
-        recovery.behind = recovery.runs.stream().mapToLong(Run::behind).reduce(0, Math::max);
-        recovery.dropUnnotedFiles(lengths, areLengthsComplete);
+        recovery.limit = recovery.runs.stream().mapToLong(Run::limit).reduce(0, Math::max);
+        recovery.dropUnrecordedFiles(lengths, areLengthsComplete);
         recovery.checkLengths(lengths);
         recovery.checkBlocks();
         return recovery;
@@ -86,20 +86,20 @@ final class JournalRecovery {
      * Sets aside the files without a recorded length. A file's length is recorded before any of its entries is
      * acknowledged, so an unrecorded file that shows acknowledged entries is foreign.
      */
-    private void dropUnnotedFiles(Map<String, Long> lengths, boolean areLengthsComplete) {
-        List<SegmentScan> unnoted = files.stream()
+    private void dropUnrecordedFiles(Map<String, Long> lengths, boolean areLengthsComplete) {
+        List<SegmentScan> unrecorded = files.stream()
                 .filter(file -> !lengths.containsKey(file.name) && !Segments.isOfFirstRelease(file.name))
                 .toList();
         long missing = firstMissing(position);
-        boolean continuesHome = unnoted.stream()
+        boolean continuesFlushed = unrecorded.stream()
                 .flatMap(file -> file.runs.stream())
                 .anyMatch(run -> isNeeded(run) && run.first() < missing);
-        if (!areLengthsComplete && continuesHome) {
+        if (!areLengthsComplete && continuesFlushed) {
             return;
         }
-        files.removeAll(unnoted);
+        files.removeAll(unrecorded);
         collectRuns();
-        for (SegmentScan file : unnoted) {
+        for (SegmentScan file : unrecorded) {
             if (file.certain() > firstMissing(position)) {
                 add(
                         doubts,
@@ -110,7 +110,7 @@ final class JournalRecovery {
     }
 
     private boolean isNeeded(Run run) {
-        return run.behind() * Block.CONTENT_BYTES > position;
+        return run.limit() * Block.CONTENT_BYTES > position;
     }
 
     private void checkLengths(Map<String, Long> lengths) {
@@ -135,7 +135,7 @@ final class JournalRecovery {
                         name,
                         "is truncated: it has " + file.length + " of " + length + " bytes");
             } else if (file.runs.isEmpty() && file.badBlocksAt(0) == 0) {
-                add(doubts, name, OUTDATED); // a file is noted only after one of its blocks is durable
+                add(doubts, name, OUTDATED); // a file is recorded only after one of its blocks is durable
             }
         });
     }
@@ -177,23 +177,23 @@ final class JournalRecovery {
      */
     private long placeOf(long missing, SegmentScan file) {
         Run before = runs.stream()
-                .filter(run -> run.behind() <= missing)
-                .max(Comparator.comparingLong(Run::behind))
+                .filter(run -> run.limit() <= missing)
+                .max(Comparator.comparingLong(Run::limit))
                 .orElse(null);
         if (before == null || !before.file().equals(file.name)) {
             return 0;
         }
-        long at = Math.min(file.length, before.end() + (missing - before.behind()) * Block.BYTES);
-        return before.behind() == missing || file.badBlocksAt(at) > 0 ? at : 0;
+        long at = Math.min(file.length, before.end() + (missing - before.limit()) * Block.BYTES);
+        return before.limit() == missing || file.badBlocksAt(at) > 0 ? at : 0;
     }
 
     /**
      * Doubts recorded files that end where they began. A file is recorded only after one of its blocks is durable, so
      * these are an earlier process's versions.
      */
-    void checkAge(Set<String> noted, long begin) {
-        if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
-            noted.forEach(file -> add(doubts, file, OUTDATED));
+    void checkAge(Set<String> recorded, long begin) {
+        if (runs.stream().allMatch(run -> run.limit() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
+            recorded.forEach(file -> add(doubts, file, OUTDATED));
         }
     }
 
@@ -201,12 +201,12 @@ final class JournalRecovery {
      * Adds a doubt if the entries end before a position that was recorded as fsynced, unless another finding explains
      * that. New entries continue after that position, so that the doubt does not recur.
      */
-    void checkEnd(Set<String> noted, long syncedEnd) {
+    void checkEnd(Set<String> recorded, long syncedEnd) {
         long end = Math.max(Block.boundary(position), firstMissing(position) * Block.CONTENT_BYTES);
-        if (end < syncedEnd && faults.isEmpty() && Collections.disjoint(noted, doubts.keySet())) {
-            noted.forEach(file -> add(doubts, file, "may lack its last commits: the journal ends too early"));
+        if (end < syncedEnd && faults.isEmpty() && Collections.disjoint(recorded, doubts.keySet())) {
+            recorded.forEach(file -> add(doubts, file, "may lack its last commits: the journal ends too early"));
         }
-        behind = Math.max(behind, syncedEnd / Block.CONTENT_BYTES);
+        limit = Math.max(limit, syncedEnd / Block.CONTENT_BYTES);
     }
 
     private static String damagedAt(long offset) {
@@ -223,8 +223,8 @@ final class JournalRecovery {
     }
 
     /** Returns a position after everything that was ever written. */
-    long behind() {
-        return behind * Block.CONTENT_BYTES;
+    long limit() {
+        return limit * Block.CONTENT_BYTES;
     }
 
     /** Returns the doubts, by the name of their file. */
@@ -235,7 +235,7 @@ final class JournalRecovery {
     /** Returns the position after the last block of each file that has any, by the file's name. */
     SortedMap<String, Long> fileEnds() {
         SortedMap<String, Long> ends = new TreeMap<>();
-        runs.forEach(run -> ends.merge(run.file(), run.behind() * Block.CONTENT_BYTES, Math::max));
+        runs.forEach(run -> ends.merge(run.file(), run.limit() * Block.CONTENT_BYTES, Math::max));
         return ends;
     }
 
@@ -255,8 +255,8 @@ final class JournalRecovery {
     private long firstMissing(long from) {
         long missing = from / Block.CONTENT_BYTES;
         for (Run run : runs) {
-            if (run.first() <= missing && missing < run.behind()) {
-                missing = run.behind();
+            if (run.first() <= missing && missing < run.limit()) {
+                missing = run.limit();
             }
         }
         return missing;
@@ -265,7 +265,7 @@ final class JournalRecovery {
     /** Returns the run that ends at the first missing block. */
     private @Nullable Run lastRun() {
         long missing = firstMissing(position);
-        return runs.stream().filter(run -> run.behind() == missing).findFirst().orElse(null);
+        return runs.stream().filter(run -> run.limit() == missing).findFirst().orElse(null);
     }
 
     /** @throws IbidException {@code store/corrupt}, naming the first damaged file */

@@ -11,14 +11,14 @@ import java.util.SortedMap;
  */
 public final class RecoveredFiles {
     private final Folder folder;
-    private final Journal.Home home;
+    private final Journal.Owner owner;
 
     /** The position after the last block of each file, by its name. */
     private final SortedMap<String, Long> ends;
 
-    RecoveredFiles(Folder folder, Journal.Home home, SortedMap<String, Long> ends) {
+    RecoveredFiles(Folder folder, Journal.Owner owner, SortedMap<String, Long> ends) {
         this.folder = folder;
-        this.home = home;
+        this.owner = owner;
         this.ends = ends;
     }
 
@@ -31,11 +31,11 @@ public final class RecoveredFiles {
     }
 
     /** Deletes the files whose entries are all flushed. */
-    public void deleteSettled() throws IOException {
-        long settled = home.settled();
+    public void deleteFlushed() throws IOException {
+        long flushed = owner.flushedPosition();
         for (String file : List.copyOf(ends.keySet())) {
-            if (ends.getOrDefault(file, Long.MAX_VALUE) <= settled) {
-                home.lengths().forget(List.of(file));
+            if (ends.getOrDefault(file, Long.MAX_VALUE) <= flushed) {
+                owner.lengths().remove(List.of(file));
                 folder.delete(file);
                 ends.remove(file);
             }

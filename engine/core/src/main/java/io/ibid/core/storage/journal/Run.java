@@ -9,7 +9,7 @@ import io.ibid.core.storage.file.FlippedBit;
  * @param groupStart the first block of the run that is known to begin with an entry, or {@link Long#MAX_VALUE}
  * @param flippedBit in a run of one block, the bit that must be flipped back; else {@link FlippedBit#NONE}
  */
-record Run(String file, long at, long first, long behind, long certain, long groupStart, int flippedBit) {
+record Run(String file, long at, long first, long limit, long certain, long groupStart, int flippedBit) {
 
     /**
      * Returns the run of the whole block at {@code offset} of the array. An fsync ends a group, so the first uncertain
@@ -22,11 +22,11 @@ record Run(String file, long at, long first, long behind, long certain, long gro
     }
 
     long end() {
-        return at + (behind - first) * Block.BYTES;
+        return at + (limit - first) * Block.BYTES;
     }
 
     boolean isContinuedBy(Run next) {
-        return next.first == behind
+        return next.first == limit
                 && next.at == end()
                 && flippedBit == FlippedBit.NONE
                 && next.flippedBit == FlippedBit.NONE;
@@ -34,6 +34,6 @@ record Run(String file, long at, long first, long behind, long certain, long gro
 
     Run with(Run next) {
         long start = next.certain >= first ? Math.min(groupStart, next.certain) : groupStart;
-        return new Run(file, at, first, next.behind, Math.max(certain, next.certain), start, flippedBit);
+        return new Run(file, at, first, next.limit, Math.max(certain, next.certain), start, flippedBit);
     }
 }

@@ -34,7 +34,7 @@ final class Segment {
     /** The length of the file. Volatile for {@link #force}, which runs concurrently with writes. */
     private volatile long filled;
     /** The position at which the next segment begins; known once there is one. */
-    long behind;
+    long endPosition;
 
     /**
      * Creates a file.
@@ -72,7 +72,7 @@ final class Segment {
     }
 
     /** Returns how many more bytes can be written without extending the file. */
-    long room() {
+    long freeBytes() {
         return filled - used;
     }
 
@@ -81,10 +81,10 @@ final class Segment {
      * only checked.
      */
     void reserve(long bytes) throws IOException {
-        if (bytes <= room()) {
+        if (bytes <= freeBytes()) {
             return;
         }
-        long neededBytes = bytes - room() + HEADROOM_BYTES;
+        long neededBytes = bytes - freeBytes() + HEADROOM_BYTES;
         long freeBytes = folder.freeBytes();
         if (freeBytes < neededBytes) {
             throw new IOException(
@@ -119,7 +119,7 @@ final class Segment {
         long spareBytes = Math.min(step, (folder.freeBytes() - HEADROOM_BYTES) / 8);
         try {
             fill(Math.min(filled + spareBytes, bytesMax) / PAGE_BYTES * PAGE_BYTES);
-        } catch (IOException noRoom) {
+        } catch (IOException noSpace) {
             // Only speed is lost. When there is no space for the next entries either, their own reservation fails.
             return;
         }

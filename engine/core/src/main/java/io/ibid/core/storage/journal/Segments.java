@@ -2,7 +2,7 @@ package io.ibid.core.storage.journal;
 
 import io.ibid.core.storage.file.FileNames;
 import io.ibid.core.storage.file.Folder;
-import io.ibid.core.storage.journal.Journal.Home;
+import io.ibid.core.storage.journal.Journal.Owner;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -17,17 +17,17 @@ final class Segments {
 
     private final Folder folder;
     private final long fileBytes;
-    private final Home home;
+    private final Owner owner;
     /** Oldest first. */
     private final Deque<Segment> full = new ArrayDeque<>();
 
     private @Nullable Segment current;
     private int made;
 
-    Segments(Folder folder, long fileBytes, Home home) {
+    Segments(Folder folder, long fileBytes, Owner owner) {
         this.folder = folder;
         this.fileBytes = fileBytes;
-        this.home = home;
+        this.owner = owner;
     }
 
     /** Returns the journal's files in the folder. Earlier versions wrote {@code .log}, which invites log cleaners. */
@@ -54,7 +54,7 @@ final class Segments {
         if (!segment.isFull() || !isAllDurable) {
             return segment;
         }
-        segment.behind = position;
+        segment.endPosition = position;
         full.add(segment);
         current = null; // if the next file cannot be had, a later call makes a new one
         segment = next();
@@ -76,14 +76,14 @@ final class Segments {
 
     private Segment next() throws IOException {
         Segment oldest = full.getFirst();
-        if (DiskThreshold.JOURNAL_FILES.isReachedBy(full.size()) && home.settled() < oldest.behind) {
-            home.settle();
+        if (DiskThreshold.JOURNAL_FILES.isReachedBy(full.size()) && owner.flushedPosition() < oldest.endPosition) {
+            owner.flush();
         }
-        if (home.settled() < oldest.behind) {
+        if (owner.flushedPosition() < oldest.endPosition) {
             return make();
         }
         if (oldest.isOversized()) {
-            home.lengths().forget(List.of(oldest.name()));
+            owner.lengths().remove(List.of(oldest.name()));
             full.removeFirst().delete();
             return make();
         }

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * then the manifest, then readers see them, and last the old tables are deleted. A scratch store keeps its manifest in
  * memory only. Thread-safe.
  */
-final class Catalog implements Journal.Home, Journal.Lengths {
+final class Catalog implements Journal.Owner, Journal.Lengths {
     private final TableFiles tables;
     private final Head head;
     private final ManifestFiles files;
@@ -96,7 +96,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     }
 
     @Override
-    public long settled() {
+    public long flushedPosition() {
         return manifest.flushed().offset();
     }
 
@@ -104,7 +104,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
      * Does nothing: the writer freezes a memtable when its part of the journal is long, and that bounds the journal.
      */
     @Override
-    public void settle() {}
+    public void flush() {}
 
     @Override
     public Journal.Lengths lengths() {
@@ -112,7 +112,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     }
 
     @Override
-    public Map<String, Long> noted() {
+    public Map<String, Long> recorded() {
         return manifest.journalLengths();
     }
 
@@ -134,20 +134,20 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     }
 
     @Override
-    public void noteSyncedEnd(long position) throws IOException {
+    public void recordSyncedEnd(long position) throws IOException {
         update(old -> old.withSyncedEnd(position));
     }
 
     @Override
-    public void note(String file, long length) throws IOException {
-        if (length > noted().getOrDefault(file, 0L)) {
+    public void record(String file, long length) throws IOException {
+        if (length > recorded().getOrDefault(file, 0L)) {
             update(old -> old.withJournalLengths(lengths -> lengths.put(file, length)));
         }
     }
 
     @Override
-    public synchronized void forget(Collection<String> names) throws IOException {
-        if (isInDoubt || !Collections.disjoint(noted().keySet(), names)) {
+    public synchronized void remove(Collection<String> names) throws IOException {
+        if (isInDoubt || !Collections.disjoint(recorded().keySet(), names)) {
             update(old -> old.withJournalLengths(lengths -> names.forEach(lengths::remove)));
         }
     }

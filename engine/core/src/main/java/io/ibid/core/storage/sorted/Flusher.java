@@ -97,7 +97,7 @@ final class Flusher {
 
     private void flushInPieces(LogPosition end, RecoveredFiles files) throws IOException {
         for (boolean isLast = false; !isLast; ) {
-            files.deleteSettled();
+            files.deleteFlushed();
             LogPosition pieceEnd = endOfPiece(files.firstEnd(), end);
             requireSpace(pieceEnd);
             Memtable piece = Memtable.EMPTY;

@@ -53,7 +53,7 @@ final class LogCodec {
      * possible number.
      */
     @Nullable
-    Batch openBehindGap(byte[] entry, long end, long lostEntriesMax) {
+    Batch openAfterGap(byte[] entry, long end, long lostEntriesMax) {
         LogPosition before = position;
         for (long lost = 1; lost <= lostEntriesMax; lost++) {
             position = new LogPosition(before.offset(), before.salt(), before.entries() + lost);

@@ -217,7 +217,7 @@ final class Maintenance {
     }
 
     private long journalBytes() {
-        return catalog.noted().values().stream().mapToLong(Long::longValue).sum();
+        return catalog.recorded().values().stream().mapToLong(Long::longValue).sum();
     }
 
     void trimJournal(long bytesMax) {

@@ -91,7 +91,7 @@ final class Merge implements AutoCloseable {
             }
             if (keepsTable && writer == null) {
                 output.add(source.table());
-                sources.replaceTop(source.seek(SortedArrays.behind(source.table().lastKey)));
+                sources.replaceTop(source.seek(SortedArrays.successor(source.table().lastKey)));
             } else {
                 copy(key, source);
                 bytes += skip(key);

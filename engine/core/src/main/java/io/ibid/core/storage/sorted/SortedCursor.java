@@ -88,7 +88,7 @@ final class SortedCursor implements Cursor {
 
     private void leaveEntry() {
         if (phase == Phase.ON_ENTRY && !reverse) {
-            position = SortedArrays.behind(Objects.requireNonNull(position));
+            position = SortedArrays.successor(Objects.requireNonNull(position));
         }
         phase = Phase.SEEKING;
     }
@@ -125,7 +125,7 @@ final class SortedCursor implements Cursor {
     public void seek(byte[] key) {
         checkOpen();
         if (reverse) {
-            position = isAboveRange(key) ? to : SortedArrays.behind(key);
+            position = isAboveRange(key) ? to : SortedArrays.successor(key);
         } else {
             position = isBelowRange(key) ? from : key.clone();
         }

@@ -113,11 +113,11 @@ public final class SortedSalvage {
                 List.of(manifests.read(0), manifests.read(1)), Comparator.comparingLong(ManifestFiles.Copy::sequence));
         Manifest old = newest.manifest();
         List<TableName> present = TableName.in(folder);
-        tables.numberBehind(old);
-        long behind;
+        tables.continueNumbersAfter(old);
+        long end;
         try {
             salvageTables(newest, present);
-            behind = salvageJournal(newest);
+            end = salvageJournal(newest);
             boolean hasData = !present.isEmpty() || !Journal.files(folder).isEmpty();
             if (!isKeyConfirmed && hasData && !newest.isReadable() && runs.isEmpty() && journalled.weight() == 0) {
                 throw new IbidException(
@@ -140,7 +140,7 @@ public final class SortedSalvage {
             deleteTablesExcept(present, failure);
             throw failure;
         }
-        LogPosition start = new LogPosition(behind, options.cipher().newSalt(), 0);
+        LogPosition start = new LogPosition(end, options.cipher().newSalt(), 0);
         manifests.replace(new Manifest(runs, tables.lastNumber(), start, new TreeMap<>(), old.isErasing(), 0));
     }
 
@@ -180,12 +180,12 @@ public final class SortedSalvage {
             }
         }
         if (!isManifestRight) {
-            adoptTablesBehind(newest.manifest().lastTable(), present);
+            adoptTablesAfter(newest.manifest().lastTable(), present);
         }
     }
 
     /** A manifest that names a missing table may be outdated, and later tables may hold that table's entries. */
-    private void adoptTablesBehind(long lastTable, List<TableName> present) throws IOException {
+    private void adoptTablesAfter(long lastTable, List<TableName> present) throws IOException {
         for (TableName name : present) {
             boolean isAdopted = name.number() > lastTable && name.recency() != TableName.SPILLED;
             Table.Descriptor table = isAdopted ? repair.rewrite(name, null, Run.LEAST_KEY) : null;
@@ -217,9 +217,9 @@ public final class SortedSalvage {
             Journal.files(folder).forEach(name -> lengths.put(name, 0L));
         }
         LogCodec codec = new LogCodec(options.cipher(), flushed);
-        long behind;
+        long limit;
         try {
-            behind = Journal.salvage(
+            limit = Journal.salvage(
                     folder,
                     lengths,
                     true,
@@ -233,7 +233,7 @@ public final class SortedSalvage {
         if (droppedEntries > 0) {
             report.lose("dropped " + droppedEntries + " commits of the journal that cannot be read");
         }
-        return behind;
+        return limit;
     }
 
     private void replay(LogCodec codec, byte[] entry, long end) {
@@ -242,7 +242,7 @@ public final class SortedSalvage {
             long attemptBytes = (long) entry.length + ATTEMPT_BYTES;
             long gapBytes = end - entry.length - codec.position().offset();
             long attempts = Math.min(gapBytes / ENTRY_BYTES_MIN, (SEARCH_BYTES - searchedBytes) / attemptBytes);
-            batch = codec.openBehindGap(entry, end, attempts);
+            batch = codec.openAfterGap(entry, end, attempts);
             searchedBytes += batch == null ? attempts * attemptBytes : 0;
         }
         if (batch == null) {

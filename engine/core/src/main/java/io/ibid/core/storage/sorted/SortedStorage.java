@@ -311,7 +311,7 @@ public final class SortedStorage implements Storage {
             throw failure;
         } catch (RuntimeException | Error failure) {
             hasFailed = true;
-            noteIfDefect(failure);
+            recordIfDefect(failure);
             throw failure;
         }
     }
@@ -350,7 +350,7 @@ public final class SortedStorage implements Storage {
             work.run();
             return true;
         } catch (IOException | RuntimeException | Error failure) {
-            noteIfDefect(failure);
+            recordIfDefect(failure);
             if (!hasDefect() && head.view().version().equals(warnedAt)) {
                 return false;
             }
@@ -362,7 +362,7 @@ public final class SortedStorage implements Storage {
         }
     }
 
-    private void noteIfDefect(Throwable failure) {
+    private void recordIfDefect(Throwable failure) {
         boolean mayPass = failure instanceof IOException
                 || failure instanceof OutOfMemoryError
                 || (failure instanceof IbidException known && known.code() != ErrorCode.STORE_CORRUPT);

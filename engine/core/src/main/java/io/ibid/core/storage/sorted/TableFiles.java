@@ -39,7 +39,7 @@ final class TableFiles implements AutoCloseable {
     /** Opens the tables that the manifest names. If all are there, deletes the others, which a crash has left. */
     List<Run> recover(Manifest manifest) throws IOException {
         Set<TableName> unclaimed = new LinkedHashSet<>(TableName.in(folder));
-        numberBehind(manifest);
+        continueNumbersAfter(manifest);
         List<Run> runs = new ArrayList<>();
         for (Run.Descriptor run : manifest.runs()) {
             List<Table> tables = new ArrayList<>();
@@ -58,7 +58,7 @@ final class TableFiles implements AutoCloseable {
     }
 
     /** Gives new tables numbers that neither the manifest nor a file has. */
-    void numberBehind(Manifest manifest) throws IOException {
+    void continueNumbersAfter(Manifest manifest) throws IOException {
         lastNumber.set(
                 TableName.in(folder).stream().mapToLong(TableName::number).reduce(manifest.lastTable(), Math::max));
     }

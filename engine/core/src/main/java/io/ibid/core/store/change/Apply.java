@@ -78,7 +78,7 @@ public final class Apply {
     private boolean hasWarned;
     private int staleCopies;
     /** Whether a unit has touched more documents than {@link #touched} may hold. */
-    private boolean isUnitForgotten;
+    private boolean hasDroppedTouches;
 
     private Apply(Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
         this.output = output;
@@ -144,7 +144,7 @@ public final class Apply {
                 tables.evictions(),
                 tables.indexes().indexes(),
                 feeds.finish(tables.identity().storeId()),
-                !output.hasOverflowed() && !isUnitForgotten ? touched : null,
+                !output.hasOverflowed() && !hasDroppedTouches ? touched : null,
                 tables.collections(),
                 evicts,
                 behindReleasedCopy,
@@ -161,8 +161,8 @@ public final class Apply {
                 purgeRecords.add(batch, collection, record);
             }
         }
-        for (DocumentKey told : reap.evictions()) {
-            tables.forgetEviction(tables.collection(told.collection()), told);
+        for (DocumentKey reported : reap.evictions()) {
+            tables.removeEviction(tables.collection(reported.collection()), reported);
         }
         for (DocumentKey expired : reap.copies()) {
             tables.dropCopy(tables.collection(expired.collection()), expired.id());
@@ -242,7 +242,7 @@ public final class Apply {
             evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
         } else if (!sent.isAtMost(record.vv())) {
             // A remote peer that has only the copy would otherwise see no reason to send it back.
-            tables.noteEviction(collection, key.id());
+            tables.addEviction(collection, key.id());
             behindReleasedCopy.add(key);
             evicts = true;
         }
@@ -302,7 +302,7 @@ public final class Apply {
             long nowHlc,
             ChangeValue entry) {
         Encoded encoded = writer.encode(document, commit, change.hlc());
-        if (encoded.removals() > 0 && Removals.forget(document, nowHlc)) {
+        if (encoded.removals() > 0 && Removals.purge(document, nowHlc)) {
             encoded = writer.encode(document, commit, change.hlc());
         }
         tables.write(collection, key, record, encoded, stub, document::vv, entry);
@@ -542,7 +542,7 @@ public final class Apply {
             touched.add(new Touch(
                     key, false, origin == 0 ? null : base.names().stores.name(origin)));
         } else {
-            isUnitForgotten = true;
+            hasDroppedTouches = true;
         }
     }
 }

@@ -95,7 +95,7 @@ final class FeedWriter {
     }
 
     private void record(int feed, FeedDefinition definition, Stored stored) {
-        if (outbox(feed).hasRoomFor(stored.event(), definition.retentionBytes())) {
+        if (outbox(feed).hasCapacityFor(stored.event(), definition.retentionBytes())) {
             append(feed, stored);
         } else {
             overflowed.add(feed);

@@ -40,7 +40,7 @@ public interface IncomingUnit {
      * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT. Its delta must
      * then build on the stored state, and not on deltas that were staged earlier.
      */
-    default boolean isForgottenUnseen(DocumentKey key) {
+    default boolean isEvictedUnseen(DocumentKey key) {
         return false;
     }
 

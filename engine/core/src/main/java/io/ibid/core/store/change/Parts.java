@@ -88,7 +88,7 @@ public final class Parts {
     void finish() {
         storage.sync();
         try {
-            goOn(storage, this::isFull);
+            applyRemaining(storage, this::isFull);
         } catch (IbidException e) {
             if (e.code() != ErrorCode.CLUSTER_UNAVAILABLE) {
                 throw e;
@@ -116,16 +116,16 @@ public final class Parts {
      * @throws IbidException {@code store/corrupt} when parts of a committed change are missing or damaged
      */
     public static void recover(Storage storage) {
-        boolean isUnderWay;
+        boolean isInProgress;
         try (Snapshot snapshot = storage.snapshot()) {
-            isUnderWay = Metadata.applying(snapshot) != null;
-            if (!isUnderWay && next(snapshot) == null) {
+            isInProgress = Metadata.applying(snapshot) != null;
+            if (!isInProgress && next(snapshot) == null) {
                 return;
             }
         }
-        if (isUnderWay) {
+        if (isInProgress) {
             // One part at a time: this needs no more memory than the process that made the parts.
-            goOn(storage, Parts::fillsPart);
+            applyRemaining(storage, Parts::fillsPart);
         } else {
             clear(storage);
         }
@@ -145,7 +145,7 @@ public final class Parts {
     /**
      * Applies the remaining parts to their tables. One snapshot shows them all, because no other writer runs meanwhile.
      */
-    private static void goOn(Storage storage, Predicate<Batch> isFull) {
+    private static void applyRemaining(Storage storage, Predicate<Batch> isFull) {
         try (Snapshot snapshot = storage.snapshot();
                 Cursor cursor = scan(snapshot)) {
             Metadata.Applying applying = Metadata.applying(snapshot);

@@ -14,7 +14,7 @@ public final class Removals {
     private Removals() {}
 
     /** Purges the removals that are due, and returns whether there were any. */
-    public static boolean forget(Document document, long nowHlc) {
+    public static boolean purge(Document document, long nowHlc) {
         long keptSinceMs = HybridClock.milliseconds(nowHlc) - StoreThreshold.KEPT_FIELD_REMOVAL_MS.value();
         return document.reapTombs(keptSinceMs, StoreThreshold.KEPT_FIELD_REMOVALS.intValue()) > 0;
     }

@@ -135,7 +135,7 @@ final class TableWriter {
                 .write(batch, stub == null ? 0 : commit, References.of(before), before, pending, after.mayHaveTokens());
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
-        settleEviction(collection, id, before, stub, vv);
+        updateEviction(collection, id, before, stub, vv);
     }
 
     private void references(int collection, DocumentKey key, @Nullable Record before, @Nullable Record after) {
@@ -171,7 +171,7 @@ final class TableWriter {
      * Updates the eviction entry of a document that is written again. The write replaces the eviction in the change
      * index, but the stub stays until all evicted events have come back.
      */
-    private void settleEviction(
+    private void updateEviction(
             int collection, DocumentId id, @Nullable Record record, @Nullable Stub local, Supplier<VersionVector> vv) {
         Eviction before = base.eviction(collection, id);
         Stub stub = local == null ? Eviction.stubOf(before) : local;
@@ -203,7 +203,7 @@ final class TableWriter {
     }
 
     /** Lists a stored document as evicted at this commit, so that the next RESUME names it. */
-    void noteEviction(int collection, DocumentId id) {
+    void addEviction(int collection, DocumentId id) {
         Eviction before = base.eviction(collection, id);
         put(collection, id, before, new Eviction(commit, Eviction.stubOf(before)));
     }
@@ -231,7 +231,7 @@ final class TableWriter {
     }
 
     /** Removes an eviction from the change index, once it has been reported to every sender. */
-    void forgetEviction(int collection, DocumentKey key) {
+    void removeEviction(int collection, DocumentKey key) {
         DocumentId id = key.id();
         Eviction before = base.eviction(collection, id);
         if (before != null && before.commit() > 0) {

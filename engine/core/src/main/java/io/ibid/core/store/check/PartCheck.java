@@ -21,7 +21,7 @@ final class PartCheck {
     private PartCheck() {}
 
     /** Checks the parts, and returns whether a change is partly applied. The other tables must not be checked then. */
-    static boolean isUnderWay(Check check, Snapshot snapshot) {
+    static boolean isInProgress(Check check, Snapshot snapshot) {
         Metadata.Applying applying;
         try {
             applying = Metadata.applying(snapshot);

@@ -35,7 +35,7 @@ final class Expected {
      * Prefetches the documents that are about to be inserted. Ids other than short strings are left to {@link #take},
      * and so is their validation.
      */
-    void look(String collection, List<Value> documents) {
+    void prefetch(String collection, List<Value> documents) {
         found.clear();
         int number = image.collection(collection);
         List<DocumentKey> keys = new ArrayList<>(documents.size());

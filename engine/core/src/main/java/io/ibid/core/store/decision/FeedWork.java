@@ -120,7 +120,7 @@ public final class FeedWork {
                         && definition.source().selects(record);
                 FeedEvent event = isDue ? FeedEvent.existing(record, head.wallMs()) : null;
                 if (FEED_BACKFILL_DOCUMENTS.isReachedBy(examined)
-                        || (event != null && !outbox.hasRoomFor(event, bytesMax))) {
+                        || (event != null && !outbox.hasCapacityFor(event, bytesMax))) {
                     Outbox.Backfill rest = new Outbox.Backfill(backfill.commit(), stored);
                     return examined == 0 ? Change.NOTHING : change(head, new FeedStep.Backfill(feed, events, rest));
                 }

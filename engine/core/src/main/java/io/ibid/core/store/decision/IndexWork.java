@@ -117,18 +117,18 @@ public final class IndexWork {
         List<Entry> entries = new ArrayList<>();
         long passed = building.passed();
         long bytes = 0;
-        int looked = 0;
+        int examined = 0;
         Record record = null;
         try (Cursor cursor = image.snapshot().scan(from.toByteArray(), Keys.after(prefix), false)) {
             while (cursor.next()) {
-                if (isFull(looked, stepMax) || StoreThreshold.INDEX_STEP_BYTES.isExceededBy(bytes)) {
+                if (isFull(examined, stepMax) || StoreThreshold.INDEX_STEP_BYTES.isExceededBy(bytes)) {
                     return step(head, new IndexStep.Build(index.number(), behind(record, passed), entries));
                 }
                 record = image.record(cursor.key(), collection, prefix.length, cursor.value());
                 entries.addAll(DocumentEntries.of(index, record));
                 passed += record.isVisible(false) ? 1 : 0;
                 bytes += record.sizeBytes();
-                looked++;
+                examined++;
             }
         }
         return step(head, new IndexStep.Build(index.number(), new Index.Ready(), entries));

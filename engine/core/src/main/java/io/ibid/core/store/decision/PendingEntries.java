@@ -12,9 +12,9 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Found;
 import io.ibid.core.store.read.FoundRows;
+import io.ibid.core.store.read.MaterializedRows;
 import io.ibid.core.store.read.MergedRows;
 import io.ibid.core.store.read.SnapshotSource;
-import io.ibid.core.store.read.StandingRows;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
@@ -104,7 +104,7 @@ final class PendingEntries implements PendingTable.View {
     }
 
     /** The documents of the entries. Owns the snapshot. */
-    private final class Written extends StandingRows {
+    private final class Written extends MaterializedRows {
         private final Cursor entries;
         private final Snapshot snapshot;
 
@@ -121,7 +121,7 @@ final class PendingEntries implements PendingTable.View {
             byte[] key = entries.value();
             Record record =
                     PendingCodec.record(image, storage.document(key), Objects.requireNonNull(snapshot.get(key)));
-            standOn(Found.of(format, Objects.requireNonNull(record), typing));
+            moveTo(Found.of(format, Objects.requireNonNull(record), typing));
             return true;
         }
 

@@ -49,23 +49,23 @@ public final class Reaper {
     @FunctionalInterface
     public interface Guard {
         /** @param commit the tombstone's commit in this store */
-        boolean mayForget(DocumentKey key, long commit);
+        boolean mayPurge(DocumentKey key, long commit);
     }
 
     private static final long HOUR_MS = 3_600_000;
 
     private final Rule rule;
-    private final ToLongFunction<Token> toldUpTo;
+    private final ToLongFunction<Token> reportedUpTo;
     private byte @Nullable [] nextTombstone = Keys.tombstonesFrom(0);
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
     private byte @Nullable [] nextPurgeRecord = Keys.purgeRecords();
     private long reaped;
     private List<DocumentKey> lastPurged = List.of();
 
-    /** @param toldUpTo returns this store's commit up to which evictions were reported to the remote peer of a token */
-    public Reaper(Rule rule, ToLongFunction<Token> toldUpTo) {
+    /** @param reportedUpTo returns this store's commit up to which evictions were reported to the remote peer of a token */
+    public Reaper(Rule rule, ToLongFunction<Token> reportedUpTo) {
         this.rule = rule;
-        this.toldUpTo = toldUpTo;
+        this.reportedUpTo = reportedUpTo;
     }
 
     /** Whether the scan has reached the end. */
@@ -94,7 +94,7 @@ public final class Reaper {
         if (nextTombstone != null) {
             nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
-            nextEviction = told(head, nextEviction, evictions, copies);
+            nextEviction = reportedEvictions(head, nextEviction, evictions, copies);
         } else if (nextPurgeRecord != null) {
             nextPurgeRecord = expiredPurgeRecords(head, nextPurgeRecord, removals);
         }
@@ -138,9 +138,9 @@ public final class Reaper {
                 if (record == null || !record.isTombstone()) {
                     throw Corruption.of(cursor.key(), "the document has no tombstone", null);
                 }
-                if (guard.mayForget(key, record.commit())) {
+                if (guard.mayPurge(key, record.commit())) {
                     Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
-                            .afterForgetting(
+                            .afterRemoval(
                                     record.vv(), head.author(image.identity().epoch()), head.opening())
                             .withCopy(null);
                     epochs.stub(stub.ownHlc());
@@ -151,11 +151,12 @@ public final class Reaper {
         return null;
     }
 
-    private byte @Nullable [] told(Head head, byte[] from, List<DocumentKey> evictions, List<DocumentKey> copies) {
+    private byte @Nullable [] reportedEvictions(
+            Head head, byte[] from, List<DocumentKey> evictions, List<DocumentKey> copies) {
         Image image = head.image();
-        long told = Long.MAX_VALUE;
+        long reported = Long.MAX_VALUE;
         for (Token token : image.tokens().values()) {
-            told = Math.min(told, toldUpTo.applyAsLong(token));
+            reported = Math.min(reported, reportedUpTo.applyAsLong(token));
         }
         try (Cursor cursor = image.snapshot().scan(from, Keys.after(new byte[] {Keys.EVICTED}), false)) {
             for (int seen = 0; cursor.next(); seen++) {
@@ -165,7 +166,7 @@ public final class Reaper {
                 byte[] value = cursor.value();
                 Eviction eviction = Corruption.read(cursor.key(), () -> Eviction.decode(new ByteReader(value)));
                 Stub stub = eviction.stub();
-                if (eviction.commit() > 0 && eviction.commit() <= told && stub.ownHlc() == 0) {
+                if (eviction.commit() > 0 && eviction.commit() <= reported && stub.ownHlc() == 0) {
                     evictions.add(image.documentKey(cursor.key(), 1));
                 } else if (stub.copy() != null
                         && StoreThreshold.STUB_COPY_MS.isExceededBy(

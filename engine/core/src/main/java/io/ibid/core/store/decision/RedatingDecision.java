@@ -90,7 +90,7 @@ public final class RedatingDecision {
         Redating redating = Redating.of(versions.stream().map(Record::document).toList(), presentHlc);
         // The old times count as evicted events, so the next write takes a new author. That write then survives even a
         // merge with a copy that has the old times.
-        Stub left = stub.afterForgetting(vv, head.author(image.identity().epoch()), head.opening())
+        Stub left = stub.afterRemoval(vv, head.author(image.identity().epoch()), head.opening())
                 .withCopy(null);
         Change.Evict evict = new Change.Evict(
                 key, left, copy == null ? null : edited(key, null, redating.apply(copy.document()), hlc));

@@ -102,7 +102,7 @@ final class SealedDocuments {
         if (encoded.removals() > 0 || encoded.isTombstone()) {
             Document document = record.document();
             // Removals that are due are purged from the stored document, but stay in the event.
-            Removals.forget(document, document.vv().maxHlc());
+            Removals.purge(document, document.vv().maxHlc());
             // A tombstone's age depends on the final time of the transaction.
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
         }
@@ -111,7 +111,7 @@ final class SealedDocuments {
     }
 
     private Iterator<Change.DocumentChange> read(PendingStorage storage) {
-        List<Change.DocumentChange> looked = new ArrayList<>();
+        List<Change.DocumentChange> buffered = new ArrayList<>();
         return new Iterator<>() {
             private int at;
             private byte[] from = storage.documents();
@@ -119,10 +119,10 @@ final class SealedDocuments {
 
             @Override
             public boolean hasNext() {
-                while (at == looked.size() && !end) {
-                    look();
+                while (at == buffered.size() && !end) {
+                    fillBuffer();
                 }
-                return at < looked.size();
+                return at < buffered.size();
             }
 
             @Override
@@ -130,19 +130,19 @@ final class SealedDocuments {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                return looked.get(at++);
+                return buffered.get(at++);
             }
 
             // Reads the next few changes. No snapshot stays open between two calls, because a caller may abandon the
             // iterator.
-            private void look() {
-                looked.clear();
+            private void fillBuffer() {
+                buffered.clear();
                 at = 0;
                 long bytes = 0;
                 byte[] last = from;
                 try (Snapshot snapshot = storage.snapshot();
                         Cursor cursor = snapshot.scan(from, Keys.after(storage.documents()), false)) {
-                    while (!StoreThreshold.SPILL_READ_DOCUMENTS.isReachedBy(looked.size())
+                    while (!StoreThreshold.SPILL_READ_DOCUMENTS.isReachedBy(buffered.size())
                             && !StoreThreshold.SPILL_READ_BYTES.isReachedBy(bytes)
                             && !end) {
                         end = !cursor.next();
@@ -153,7 +153,7 @@ final class SealedDocuments {
                             bytes += value.length + (pending.base == null ? 0 : pending.base.sizeBytes());
                             Change.DocumentChange change = change(pending);
                             if (change != null) {
-                                looked.add(change);
+                                buffered.add(change);
                             }
                         }
                     }

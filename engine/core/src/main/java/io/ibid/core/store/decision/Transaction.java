@@ -145,9 +145,9 @@ public final class Transaction implements Target {
 
     @Override
     public List<Warning> warnings() {
-        List<Warning> told = warnings;
+        List<Warning> taken = warnings;
         warnings = new ArrayList<>();
-        return told;
+        return taken;
     }
 
     // ---- the operations of statements
@@ -159,7 +159,7 @@ public final class Transaction implements Target {
 
     @Override
     public void expect(String collection, List<Value> documents) {
-        expected.look(collection, documents);
+        expected.prefetch(collection, documents);
     }
 
     @Override
@@ -403,7 +403,7 @@ public final class Transaction implements Target {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
                 ? pending.stub()
-                : pending.stub().afterForgetting(pending.base.vv(), epochAuthor, opening);
+                : pending.stub().afterRemoval(pending.base.vv(), epochAuthor, opening);
         pending.evict(new Change.Evict(
                 pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy), keep));
         pendings.written(pending.encodedBytes());
@@ -414,7 +414,7 @@ public final class Transaction implements Target {
     }
 
     private Stub stubAfterEviction(Stub before, Record evicted) {
-        Stub stub = before.afterForgetting(evicted.vv(), epochAuthor, opening);
+        Stub stub = before.afterRemoval(evicted.vv(), epochAuthor, opening);
         if (stub.wantsCopy(evicted.vv()) && mayKeepCopy(evicted)) {
             return stub.withCopy(evicted.document().extract(Known.NOTHING));
         }
@@ -488,7 +488,7 @@ public final class Transaction implements Target {
         note(pending);
         Dot dot = pending.dot();
         if (dot == null) {
-            long time = HybridClock.timeFor(vv.isEmpty() ? forgotten(pending) : vv, tick());
+            long time = HybridClock.timeFor(vv.isEmpty() ? removedEvents(pending) : vv, tick());
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
@@ -502,12 +502,12 @@ public final class Transaction implements Target {
      * Returns the evicted events that a rewrite must supersede, even if the clock was set back since. Events that no
      * peer would accept count only if they are retained, because they are then redated together with the rewrite.
      */
-    private VersionVector forgotten(Pending pending) {
+    private VersionVector removedEvents(Pending pending) {
         long ownHlc = pending.stub().ownHlc();
         VersionVector own = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(epochAuthor.name(), ownHlc);
-        VersionVector forgotten = own.isEmpty() || head.isAcceptable(own) ? own : VersionVector.EMPTY;
+        VersionVector removed = own.isEmpty() || head.isAcceptable(own) ? own : VersionVector.EMPTY;
         Record copy = pending.eviction == null && pending.evicted() == null ? null : retainer.earlierCopy(pending);
-        return copy == null ? forgotten : forgotten.join(copy.vv());
+        return copy == null ? removed : removed.join(copy.vv());
     }
 
     private long tick() {

@@ -73,7 +73,7 @@ final class UnitDecision {
 
     Proposal decide() {
         try (IncomingUnit.Deltas deltas = unit.open()) {
-            walk(deltas);
+            decideDeltas(deltas);
             repeated.chains().forEach(chain -> decideTogether(chain, deltas));
             if (!needed.isEmpty()) {
                 return new Need(needed.stream()
@@ -108,7 +108,7 @@ final class UnitDecision {
     }
 
     /** Decides the first delta of each document, and links the later ones to it. */
-    private void walk(IncomingUnit.Deltas deltas) {
+    private void decideDeltas(IncomingUnit.Deltas deltas) {
         SeenKeys<DocumentKey> seen = new SeenKeys<>(
                 earlier -> deltas.again(earlier).key(),
                 key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
@@ -312,7 +312,7 @@ final class UnitDecision {
     // ---- documents with several deltas
 
     /** One document, with its deltas so far merged into it. */
-    private static final class Course {
+    private static final class MergedDocument {
         final @Nullable Record record;
         final VersionVector here;
         final Document document;
@@ -327,7 +327,7 @@ final class UnitDecision {
 
         boolean hasDigest;
 
-        Course(@Nullable Record record) {
+        MergedDocument(@Nullable Record record) {
             this.record = record;
             this.document = record == null ? new Document() : record.document();
             this.here = document.vv();
@@ -338,54 +338,54 @@ final class UnitDecision {
     private void decideTogether(int[] chain, IncomingUnit.Deltas deltas) {
         List.of(needed, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
         DocumentKey key = deltas.again(chain[0]).key();
-        Course course = new Course(head.record(key));
+        MergedDocument merged = new MergedDocument(head.record(key));
         boolean hasWhole = false;
         for (int position : chain) {
             IncomingUnit.Staged staged = deltas.again(position);
             hasWhole |= staged.isWhole();
-            if (!hasWhole && position == chain[chain.length - 1] && signed.needsWhole(staged, course.record)) {
+            if (!hasWhole && position == chain[chain.length - 1] && signed.needsWhole(staged, merged.record)) {
                 needed.set(position);
                 return;
             }
-            follow(course, staged, position);
+            follow(merged, staged, position);
         }
-        conclude(key, course, chain);
+        conclude(key, merged, chain);
     }
 
-    private void follow(Course course, IncomingUnit.Staged staged, int position) {
+    private void follow(MergedDocument merged, IncomingUnit.Staged staged, int position) {
         Delta delta = staged.delta();
-        course.last = delta.vv();
-        course.hasDigest |= delta.isDigest();
-        boolean forgotten = unit.isForgottenUnseen(staged.key()) && !delta.complete();
-        if (!course.document.applicable(delta) || (forgotten && !delta.floor().isAtMost(course.here))) {
-            course.missing = course.missing.join(delta.vv());
-        } else if (!DocumentBounds.fits(course.document, delta) || (course.record == null && !fitsAbsent(staged))) {
-            course.refused = course.refused.join(delta.vv());
-        } else if (course.document.merge(delta, 1).changed() || signed.addsSignature(staged, course.record)) {
-            course.news.add(position);
+        merged.last = delta.vv();
+        merged.hasDigest |= delta.isDigest();
+        boolean isEvicted = unit.isEvictedUnseen(staged.key()) && !delta.complete();
+        if (!merged.document.applicable(delta) || (isEvicted && !delta.floor().isAtMost(merged.here))) {
+            merged.missing = merged.missing.join(delta.vv());
+        } else if (!DocumentBounds.fits(merged.document, delta) || (merged.record == null && !fitsAbsent(staged))) {
+            merged.refused = merged.refused.join(delta.vv());
+        } else if (merged.document.merge(delta, 1).changed() || signed.addsSignature(staged, merged.record)) {
+            merged.news.add(position);
             head.observe(delta.vv());
         }
     }
 
-    private void conclude(DocumentKey key, Course course, int[] chain) {
-        if (!course.refused.isAtMost(course.document.vv())) {
+    private void conclude(DocumentKey key, MergedDocument merged, int[] chain) {
+        if (!merged.refused.isAtMost(merged.document.vv())) {
             refusals.add(Refusals.Reason.BOUNDS, key);
-        } else if (!course.missing.isAtMost(course.document.vv())) {
+        } else if (!merged.missing.isAtMost(merged.document.vv())) {
             needed.set(chain[0]);
             return;
         }
-        boolean wanted = course.record != null
+        boolean wanted = merged.record != null
                 || switch (unit.reception().interest(key.collection())) {
                     case ALL -> true;
                     case NONE -> false;
-                    case SOME -> isSelected(key, course.document);
+                    case SOME -> isSelected(key, merged.document);
                 };
-        if (wanted && course.news.isEmpty()) {
-            behind.set(chain[chain.length - 1], needsRepair(key, course.here, course.last));
+        if (wanted && merged.news.isEmpty()) {
+            behind.set(chain[chain.length - 1], needsRepair(key, merged.here, merged.last));
         } else if (wanted) {
-            course.news.forEach(accepted::set);
-            follow(key, course.here, course.document.vv());
-        } else if (course.hasDigest) {
+            merged.news.forEach(accepted::set);
+            follow(key, merged.here, merged.document.vv());
+        } else if (merged.hasDigest) {
             // An acknowledged digest tells the sender that this store has the version, and the sender then releases its
             // retained copy.
             needed.set(chain[0]);

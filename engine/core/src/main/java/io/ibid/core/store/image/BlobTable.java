@@ -79,7 +79,7 @@ public final class BlobTable {
     public static @Nullable Head head(Snapshot snapshot, AttachmentId id) {
         byte[] key = Keys.attachment(Keys.BLOB_HEAD, id);
         byte[] value = snapshot.get(key);
-        return value == null ? null : Corruption.read(key, () -> Head.decode(behindCommit(value)));
+        return value == null ? null : Corruption.read(key, () -> Head.decode(afterCommit(value)));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class BlobTable {
             while (entries.size() < max && cursor.next()) {
                 byte[] key = cursor.key();
                 byte[] value = cursor.value();
-                entries.add(Corruption.read(key, () -> new Entry(idOf(key), Head.decode(behindCommit(value)))));
+                entries.add(Corruption.read(key, () -> new Entry(idOf(key), Head.decode(afterCommit(value)))));
             }
         }
         return entries;
@@ -144,13 +144,13 @@ public final class BlobTable {
             return value == null
                     ? null
                     : Corruption.read(key, () -> {
-                        ByteReader in = behindCommit(value);
+                        ByteReader in = afterCommit(value);
                         return in.bytes(in.remaining());
                     });
         }
     }
 
-    private static ByteReader behindCommit(byte[] value) {
+    private static ByteReader afterCommit(byte[] value) {
         ByteReader in = new ByteReader(value);
         in.varint();
         return in;
@@ -181,7 +181,7 @@ public final class BlobTable {
      * Removes the rows of a blob whose bytes are lost, so that it can be fetched or uploaded again. The documents keep
      * their tokens.
      */
-    public static void forget(Snapshot snapshot, AttachmentId id, Batch batch) {
+    public static void removeBlob(Snapshot snapshot, AttachmentId id, Batch batch) {
         for (byte kind :
                 new byte[] {Keys.BLOB_HEAD, Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT, Keys.UPLOAD}) {
             byte[] prefix = Keys.attachment(kind, id);

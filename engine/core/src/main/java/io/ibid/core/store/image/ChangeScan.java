@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeScan implements AutoCloseable {
 
-    private static final Comparator<Lane> NEXT_FIRST =
-            Comparator.comparingLong((Lane lane) -> lane.commit).thenComparing(lane -> lane.key());
+    private static final Comparator<CollectionCursor> NEXT_FIRST =
+            Comparator.comparingLong((CollectionCursor source) -> source.commit).thenComparing(source -> source.key());
 
     private final Image image;
     private final List<Cursor> cursors = new ArrayList<>();
-    private final PriorityQueue<Lane> lanes = new PriorityQueue<>(NEXT_FIRST);
+    private final PriorityQueue<CollectionCursor> sources = new PriorityQueue<>(NEXT_FIRST);
 
     private ChangeScan(Image image) {
         this.image = image;
@@ -54,7 +54,7 @@ public final class ChangeScan implements AutoCloseable {
         byte[] from = start(collection, number, afterCommit, afterDocument);
         Cursor cursor = image.snapshot().scan(from, Keys.after(Keys.changes(number)), false);
         cursors.add(cursor);
-        advance(new Lane(collection, cursor));
+        advance(new CollectionCursor(collection, cursor));
     }
 
     /**
@@ -72,21 +72,21 @@ public final class ChangeScan implements AutoCloseable {
         return Keys.changesFrom(number, order < 0 ? afterCommit + 1 : afterCommit);
     }
 
-    private void advance(Lane lane) {
-        if (lane.cursor.next()) {
-            lane.read(lane.cursor.key());
-            lanes.add(lane);
+    private void advance(CollectionCursor source) {
+        if (source.cursor.next()) {
+            source.read(source.cursor.key());
+            sources.add(source);
         }
     }
 
     /** Returns the next entry, or null at the end. */
     public @Nullable ChangeEntry next() {
-        Lane lane = lanes.poll();
-        if (lane == null) {
+        CollectionCursor source = sources.poll();
+        if (source == null) {
             return null;
         }
-        ChangeEntry entry = Corruption.read(lane.storedKey, () -> lane.entry(image.names()));
-        advance(lane);
+        ChangeEntry entry = Corruption.read(source.storedKey, () -> source.entry(image.names()));
+        advance(source);
         return entry;
     }
 
@@ -94,18 +94,18 @@ public final class ChangeScan implements AutoCloseable {
     public void close() {
         cursors.forEach(Cursor::close);
         cursors.clear();
-        lanes.clear();
+        sources.clear();
     }
 
     /** A cursor on one collection's part of the index. */
-    private static final class Lane {
+    private static final class CollectionCursor {
         private final String collection;
         private final Cursor cursor;
         private byte[] storedKey = new byte[0];
         private long commit;
         private @Nullable DocumentKey key;
 
-        private Lane(String collection, Cursor cursor) {
+        private CollectionCursor(String collection, Cursor cursor) {
             this.collection = collection;
             this.cursor = cursor;
         }

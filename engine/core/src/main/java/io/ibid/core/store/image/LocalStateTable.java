@@ -43,7 +43,7 @@ public final class LocalStateTable {
         byte[] table = {Keys.LOCAL_STATE};
         try (Cursor cursor = snapshot.scan(table, Keys.after(table), false)) {
             while (cursor.next()) {
-                bytes += cursor.key().length + behindCommit(cursor.value()).remaining();
+                bytes += cursor.key().length + afterCommit(cursor.value()).remaining();
             }
         }
         return bytes;
@@ -56,7 +56,7 @@ public final class LocalStateTable {
         return (after == null ? 0L : write.key().length + after.length)
                 - (before == null
                         ? 0L
-                        : write.key().length + behindCommit(before).remaining());
+                        : write.key().length + afterCommit(before).remaining());
     }
 
     public static boolean isIn(String namespace, byte[] key) {
@@ -87,13 +87,13 @@ public final class LocalStateTable {
     }
 
     private static Value value(byte[] stored) {
-        ByteReader in = behindCommit(stored);
+        ByteReader in = afterCommit(stored);
         Value value = Cbor.read(in);
         in.expectEnd();
         return value;
     }
 
-    private static ByteReader behindCommit(byte[] stored) {
+    private static ByteReader afterCommit(byte[] stored) {
         ByteReader in = new ByteReader(stored);
         in.varint();
         return in;

@@ -68,7 +68,7 @@ public record Outbox(
     }
 
     /** Whether the pending events stay within a size if this one is added. An empty outbox accepts any event. */
-    public boolean hasRoomFor(FeedEvent event, long bytesMax) {
+    public boolean hasCapacityFor(FeedEvent event, long bytesMax) {
         return pendingEvents() == 0 || pendingBytes() + event.sizeBytes() <= bytesMax;
     }
 

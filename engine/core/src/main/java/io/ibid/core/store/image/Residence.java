@@ -24,7 +24,7 @@ public interface Residence {
         }
 
         @Override
-        public void settled(String mark) {}
+        public void onSaved(String mark) {}
     };
 
     /**
@@ -43,7 +43,7 @@ public interface Residence {
         }
 
         @Override
-        public void settled(String mark) {}
+        public void onSaved(String mark) {}
     };
 
     /** Whether the marker was made at this location and is still valid. Also true if that cannot be determined. */
@@ -53,5 +53,5 @@ public interface Residence {
     String mark();
 
     /** Called once the store has saved this marker durably. All other markers become invalid. */
-    void settled(String mark);
+    void onSaved(String mark);
 }

@@ -94,11 +94,11 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     // ---- evicting or purging the document
 
     /** Returns the stub after a document with these events was evicted or purged. */
-    public Stub afterForgetting(VersionVector document, Author epochAuthor, int opening) {
+    public Stub afterRemoval(VersionVector document, Author epochAuthor, int opening) {
         // While discarded events are missing, the store has written nothing since, and the stub stands for all of its
         // events.
-        long forgotten = ownHlc == 0 ? lastAuthor(epochAuthor).lastEvent(document, opening) : 0;
-        return forgotten == 0 ? this : new Stub(forgotten, lineage, null);
+        long removed = ownHlc == 0 ? lastAuthor(epochAuthor).lastEvent(document, opening) : 0;
+        return removed == 0 ? this : new Stub(removed, lineage, null);
     }
 
     /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * returned. If the positions need more than half of the statement's memory, the scan keeps the first ones and is
  * repeated for the rest.
  */
-final class SortedRows extends StandingRows {
+final class SortedRows extends MaterializedRows {
     /** Memory is reserved in steps of this size. The first step is free, so small sorts reserve nothing. */
     private static final int STEP_BYTES = 64 << 10;
 
@@ -93,7 +93,7 @@ final class SortedRows extends StandingRows {
             return false;
         }
         returned = next;
-        standOn(load(next));
+        moveTo(load(next));
         return true;
     }
 

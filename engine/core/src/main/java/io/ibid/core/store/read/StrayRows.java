@@ -32,14 +32,14 @@ final class StrayRows {
         return new SortedRows(reader, reverse, sink -> {
             if (candidates != null) {
                 SpanRange entries = reader.format().range(candidates);
-                walk(reader, entries.from(), entries.to(), range, false, sink);
+                scan(reader, entries.from(), entries.to(), range, false, sink);
             }
             byte[] loose = reader.format().loose();
-            walk(reader, loose, Keys.after(loose), range, true, sink);
+            scan(reader, loose, Keys.after(loose), range, true, sink);
         });
     }
 
-    private static void walk(
+    private static void scan(
             EntryReader reader, byte[] from, byte[] to, SpanRange range, boolean isLoose, Consumer<Found> sink) {
         try (Cursor cursor = reader.image().snapshot().scan(from, to, false)) {
             while (cursor.next()) {

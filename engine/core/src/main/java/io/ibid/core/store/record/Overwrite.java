@@ -75,7 +75,7 @@ public final class Overwrite {
         }
         // Near a bound, the CRDT must decide whether this write still fits.
         Overwrite overwrite = new Overwrite(record, values, tail);
-        return DocumentBounds.hasRoom(tail.vv().size(), overwrite.arrivals.size()) ? overwrite : null;
+        return DocumentBounds.hasCapacity(tail.vv().size(), overwrite.arrivals.size()) ? overwrite : null;
     }
 
     private static boolean isScalar(Value value) {

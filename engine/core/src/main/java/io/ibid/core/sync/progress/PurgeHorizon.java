@@ -22,7 +22,7 @@ record PurgeHorizon(
     static final long NO_SERVER = Long.MAX_VALUE;
 
     @Override
-    public boolean mayForget(DocumentKey key, long commit) {
+    public boolean mayPurge(DocumentKey key, long commit) {
         boolean goesToServers = scopes.of(key.collection()).admits(true) || Ablation.ANCHORACK.isOn();
         boolean awaitsServer = serverHas != NO_SERVER && !(goesToServers && serverHas >= commit);
         return delivered >= commit

@@ -72,7 +72,7 @@ final class StagedUnit implements IncomingUnit {
     }
 
     @Override
-    public boolean isForgottenUnseen(DocumentKey key) {
+    public boolean isEvictedUnseen(DocumentKey key) {
         return unconfirmedEvictions.contains(key);
     }
 

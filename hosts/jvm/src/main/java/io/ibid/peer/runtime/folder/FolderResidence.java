@@ -60,19 +60,21 @@ final class FolderResidence implements Residence {
         if (parts.length != 4 || !(machine.isEmpty() || parts[3].isEmpty() || parts[3].equals(machine))) {
             return false;
         }
-        Trace now = trace(directory.resolve(parts[0]));
+        FileIdentity now = identityOf(directory.resolve(parts[0]));
         return now != null && now.isOf(parts[1], parts[2]);
     }
 
     /**
      * The attributes of a file that the file system assigns, and that a copy cannot reproduce.
      *
-     * @param born the creation time; empty where it is unknown
+     * @param created the creation time; empty where it is unknown
      * @param number the inode number; empty where files have none
      */
-    private record Trace(String born, String number) {
-        boolean isOf(String bornThen, String numberThen) {
-            return born.isEmpty() || bornThen.isEmpty() ? number.equals(numberThen) : born.equals(bornThen);
+    private record FileIdentity(String created, String number) {
+        boolean isOf(String markedCreated, String markedNumber) {
+            return created.isEmpty() || markedCreated.isEmpty()
+                    ? number.equals(markedNumber)
+                    : created.equals(markedCreated);
         }
     }
 
@@ -88,18 +90,18 @@ final class FolderResidence implements Residence {
                 } catch (IOException e) {
                     throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
                 }
-                Trace trace = trace(file);
-                if (trace == null) {
+                FileIdentity identity = identityOf(file);
+                if (identity == null) {
                     throw new IbidException(
                             ErrorCode.STORE_BACKEND, "Cannot read " + file + ", which was just created");
                 }
-                return name + " " + trace.born() + " " + trace.number() + " " + machine;
+                return name + " " + identity.created() + " " + identity.number() + " " + machine;
             }
         }
     }
 
     @Override
-    public void settled(String mark) {
+    public void onSaved(String mark) {
         String kept = mark.split(" ", 2)[0];
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path file : files) {
@@ -113,13 +115,13 @@ final class FolderResidence implements Residence {
     }
 
     /** Returns the file's attributes, or null if there is no such file. */
-    private static @Nullable Trace trace(Path file) {
+    private static @Nullable FileIdentity identityOf(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
             // A file system without creation times reports the modification time instead.
             boolean isKnown = !attributes.creationTime().equals(attributes.lastModifiedTime());
-            Instant born = attributes.creationTime().toInstant();
-            return new Trace(isKnown ? born.getEpochSecond() + "." + born.getNano() : "", number(file));
+            Instant created = attributes.creationTime().toInstant();
+            return new FileIdentity(isKnown ? created.getEpochSecond() + "." + created.getNano() : "", number(file));
         } catch (IOException e) {
             return null;
         }

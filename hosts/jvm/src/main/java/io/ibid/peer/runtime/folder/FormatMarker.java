@@ -85,15 +85,15 @@ final class FormatMarker {
     static @Nullable StoreKind knownKind(Path directory) {
         MarkerText text = read(directory);
         for (StoreKind kind : StoreKind.values()) {
-            if (text.says(format(kind))) {
+            if (text.hasFormat(format(kind))) {
                 return kind;
             }
         }
-        return text.says(MarkerText.ENCRYPTED) ? StoreKind.SORTED_FILES : null;
+        return text.hasFormat(MarkerText.ENCRYPTED) ? StoreKind.SORTED_FILES : null;
     }
 
     static boolean isEncrypted(Path directory) {
-        return read(directory).says(MarkerText.ENCRYPTED);
+        return read(directory).hasFormat(MarkerText.ENCRYPTED);
     }
 
     /** Returns the database id; empty if the marker names none. */
@@ -112,12 +112,12 @@ final class FormatMarker {
      */
     static boolean isDeleting(Path directory) {
         return Files.exists(directory.resolve(FILE))
-                ? read(directory).says(MarkerText.DELETING)
+                ? read(directory).hasFormat(MarkerText.DELETING)
                 : Files.exists(directory.resolve(DELETING_FILE));
     }
 
     static boolean isUpdating(Path directory) {
-        return read(directory).says(MarkerText.UPDATING);
+        return read(directory).hasFormat(MarkerText.UPDATING);
     }
 
     static void mark(Path directory, String databaseId, StoreKind kind) {

@@ -43,7 +43,7 @@ final class MarkerRepair {
         boolean isEncrypted = isEncrypted(folder, text);
         StoreKind kind = found != null ? found : marked != null ? marked : StoreKind.forNewFolder(options);
         String format = isEncrypted ? MarkerText.ENCRYPTED : FormatMarker.format(kind);
-        if (text.says(format)) {
+        if (text.hasFormat(format)) {
             return;
         }
         kind.requireUsable(folder, options.databaseId());
@@ -101,7 +101,7 @@ final class MarkerRepair {
         if (text.isDamaged()) {
             return isSealed == null ? hasKeyFile : isSealed;
         }
-        return isSealed != null && isSealed == hasKeyFile ? isSealed : text.says(MarkerText.ENCRYPTED);
+        return isSealed != null && isSealed == hasKeyFile ? isSealed : text.hasFormat(MarkerText.ENCRYPTED);
     }
 
     /** Returns the database id that the store records; null if there is no store, or if it is damaged. */

@@ -99,7 +99,7 @@ record MarkerText(String format, String databaseId, Condition condition) {
         return condition == Condition.DAMAGED;
     }
 
-    boolean says(String wanted) {
+    boolean hasFormat(String wanted) {
         return !isDamaged() && format.equals(wanted);
     }
 }

@@ -163,7 +163,7 @@ public final class ReplicaFolder {
     }
 
     /** Records that the store has diverged. The record stays until the store is {@linkplain #setAside set aside}. */
-    public static void noteDivergence(Path folder, String reason, DataCipher cipher) {
+    public static void recordDivergence(Path folder, String reason, DataCipher cipher) {
         writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8), cipher);
     }
 

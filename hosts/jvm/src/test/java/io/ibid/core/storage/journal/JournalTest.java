@@ -75,7 +75,7 @@ class JournalTest {
                 synced = notebook.size();
             }
             notebook.journal.close();
-            notebook.forget();
+            notebook.remove();
             folder.losePower();
         }
     }
@@ -154,7 +154,7 @@ class JournalTest {
         notebook.settleAll();
         notebook.write(new Random(1));
         notebook.journal.sync();
-        notebook.forget();
+        notebook.remove();
         folder.losePower();
         notebook.open();
         assertThat(notebook.size()).isEqualTo(2);
@@ -244,7 +244,7 @@ class JournalTest {
             assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is truncated: it has " + length);
         }
         folder.content("journal-1.wal").now = Arrays.copyOf(content, 8192);
-        JournalRecovery.read(folder, notebook.noted(), true, 0).requireWhole(); // only unused space is gone
+        JournalRecovery.read(folder, notebook.recorded(), true, 0).requireWhole(); // only unused space is gone
         folder.delete("journal-1.wal");
         assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is missing");
     }

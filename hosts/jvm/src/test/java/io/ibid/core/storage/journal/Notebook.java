@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * What a storage does with a journal: it keeps entries in memory, from where they get to a safe place sooner or later.
  */
-final class Notebook implements Journal.Home, Journal.Lengths {
+final class Notebook implements Journal.Owner, Journal.Lengths {
 
     private record Line(int number, long position) {}
 
@@ -24,7 +24,7 @@ final class Notebook implements Journal.Home, Journal.Lengths {
     private int safe;
 
     private final Map<String, Long> lengths = new TreeMap<>();
-    private long settled;
+    private long flushed;
     private long syncedEnd;
     Journal journal;
 
@@ -35,12 +35,12 @@ final class Notebook implements Journal.Home, Journal.Lengths {
 
     void open() throws IOException {
         journal = new Journal(folder, fileBytes, this);
-        if (!journal.recover((entry, position) -> note(ByteBuffer.wrap(entry).getInt(), position))) {
+        if (!journal.recover((entry, position) -> record(ByteBuffer.wrap(entry).getInt(), position))) {
             settleAll();
         }
     }
 
-    private void note(int number, long position) {
+    private void record(int number, long position) {
         lines.add(new Line(number, position));
     }
 
@@ -51,7 +51,7 @@ final class Notebook implements Journal.Home, Journal.Lengths {
         byte[] entry = new byte[4 + random.nextInt(most)];
         random.nextBytes(entry);
         ByteBuffer.wrap(entry).putInt(number);
-        journal.append(entry, position -> note(number, position));
+        journal.append(entry, position -> record(number, position));
     }
 
     /** Some of the entries get to the safe place, as it happens now and then. */
@@ -59,19 +59,19 @@ final class Notebook implements Journal.Home, Journal.Lengths {
         int more = random.nextInt(lines.size() - safe + 1);
         if (more > 0) {
             safe += more;
-            settled = lines.get(safe - 1).position;
+            flushed = lines.get(safe - 1).position;
         }
     }
 
     @Override
-    public long settled() {
-        return settled;
+    public long flushedPosition() {
+        return flushed;
     }
 
     @Override
-    public void settle() {
+    public void flush() {
         safe = lines.size();
-        settled = Math.max(settled, lines.isEmpty() ? 0 : lines.getLast().position);
+        flushed = Math.max(flushed, lines.isEmpty() ? 0 : lines.getLast().position);
     }
 
     @Override
@@ -80,7 +80,7 @@ final class Notebook implements Journal.Home, Journal.Lengths {
     }
 
     @Override
-    public Map<String, Long> noted() {
+    public Map<String, Long> recorded() {
         return lengths;
     }
 
@@ -90,28 +90,28 @@ final class Notebook implements Journal.Home, Journal.Lengths {
     }
 
     @Override
-    public void noteSyncedEnd(long position) {
+    public void recordSyncedEnd(long position) {
         syncedEnd = position;
     }
 
     @Override
-    public void note(String file, long length) {
+    public void record(String file, long length) {
         lengths.merge(file, length, Math::max);
     }
 
     @Override
-    public void forget(Collection<String> files) {
+    public void remove(Collection<String> files) {
         lengths.keySet().removeAll(files);
     }
 
     void settleAll() throws IOException {
-        settle();
-        settled = journal.next();
+        flush();
+        flushed = journal.next();
         journal.clear();
     }
 
     /** The process is gone, and with it what is in memory only. */
-    void forget() {
+    void remove() {
         lines.subList(safe, lines.size()).clear();
     }
 

@@ -41,7 +41,7 @@ class FolderResidenceTest {
         String second = residence.mark();
         assertThat(residence.isAt(first)).isTrue();
         assertThat(residence.isAt(second)).isTrue();
-        residence.settled(second);
+        residence.onSaved(second);
         assertThat(residence.isAt(first)).isFalse();
         assertThat(new FolderResidence(folder()).isAt(second)).isTrue();
         try (Stream<Path> files = Files.list(folder())) {
@@ -72,7 +72,7 @@ class FolderResidenceTest {
         String old = residence.mark();
         Path backup = temporary.resolve("backup");
         copy(folder(), backup);
-        residence.settled(residence.mark());
+        residence.onSaved(residence.mark());
         copy(backup, folder());
         assertThat(residence.isAt(old)).isFalse();
     }

@@ -74,7 +74,8 @@ class SmallFilesTest {
         }
         for (int length = 0; length < intact.length; length++) {
             MarkerText cut = MarkerText.parse(Arrays.copyOf(intact, length));
-            assertThat(cut.isDamaged() || (cut.says(format) && cut.databaseId().equals("shop")))
+            assertThat(cut.isDamaged()
+                            || (cut.hasFormat(format) && cut.databaseId().equals("shop")))
                     .as("length " + length)
                     .isTrue();
         }

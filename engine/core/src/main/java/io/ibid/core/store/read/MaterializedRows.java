@@ -6,11 +6,11 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /** Rows that hold their whole current document. Confined to one thread. */
-public abstract class StandingRows implements FoundRows {
+public abstract class MaterializedRows implements FoundRows {
     private @Nullable Found current;
 
     /** Moves to a document. */
-    public final void standOn(Found found) {
+    public final void moveTo(Found found) {
         current = found;
     }
 
