@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, opens and deletes the tables of a store. Thread-safe. */
 final class TableFiles implements AutoCloseable {
@@ -132,6 +134,27 @@ final class TableFiles implements AutoCloseable {
         deleteDiscarded();
         for (Table table : new ArrayList<>(open)) {
             close(table);
+        }
+    }
+
+    /**
+     * Lends one array for a block, so that most reads allocate nothing. A thread that finds it in use gets a new one.
+     * Thread-safe.
+     */
+    static final class SpareBuffer {
+        private static final int BYTES = 5 << 10;
+
+        private final AtomicReference<byte @Nullable []> spare = new AtomicReference<>();
+
+        byte[] take(int length) {
+            byte[] taken = length > BYTES ? null : spare.getAndSet(null);
+            return taken != null ? taken : new byte[Math.max(BYTES, length)];
+        }
+
+        void giveBack(byte[] buffer) {
+            if (buffer.length == BYTES) {
+                spare.lazySet(buffer);
+            }
         }
     }
 }

@@ -9,6 +9,8 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.WorkLimits;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.DocumentScan;
 import io.ibid.core.store.read.IdRange;
@@ -169,6 +171,86 @@ final class TransactionSource implements Source {
         public void close() {
             written.close();
             stored.close();
+        }
+    }
+
+    /**
+     * Counts by how much a transaction has changed the number of a collection's visible documents. Confined like its
+     * transaction.
+     */
+    private static final class PendingCount implements PendingTable.View {
+
+        private final Image image;
+        private final String collection;
+        private final boolean hideHusks;
+        private long difference;
+
+        PendingCount(Image image, String collection, boolean hideHusks) {
+            this.image = image;
+            this.collection = collection;
+            this.hideHusks = hideHusks;
+        }
+
+        @Override
+        public String collection() {
+            return collection;
+        }
+
+        @Override
+        public void replace(@Nullable Pending before, @Nullable Pending after) {
+            difference += difference(after) - difference(before);
+        }
+
+        long difference() {
+            return difference;
+        }
+
+        private int difference(@Nullable Pending pending) {
+            return pending == null ? 0 : count(pending.record(image)) - count(pending.base);
+        }
+
+        private int count(@Nullable Record record) {
+            return record != null && record.isVisible(hideHusks) ? 1 : 0;
+        }
+    }
+
+    /**
+     * Scans the documents in a range of ids that a transaction has touched, as they were when the scan was opened.
+     * Confined to one thread.
+     */
+    private static final class PendingScan implements AutoCloseable {
+
+        /** @param record the document as the transaction sees it; null if it is absent */
+        record Written(DocumentKey key, @Nullable Record record) {}
+
+        private final PendingStorage storage;
+        private final Image image;
+        private final Snapshot snapshot;
+        private final Cursor cursor;
+
+        /** @param range not empty */
+        PendingScan(PendingStorage storage, Image image, String collection, IdRange range, boolean reverse) {
+            this.storage = storage;
+            this.image = image;
+            this.snapshot = storage.snapshot();
+            byte[] prefix = storage.documents(collection);
+            this.cursor = snapshot.scan(range.from(prefix), range.to(prefix), reverse);
+        }
+
+        /** Returns the next document, or null at the end. */
+        @Nullable
+        Written next() {
+            if (!cursor.next()) {
+                return null;
+            }
+            DocumentKey key = storage.document(cursor.key());
+            return new Written(key, PendingCodec.record(image, key, cursor.value()));
+        }
+
+        @Override
+        public void close() {
+            cursor.close();
+            snapshot.close();
         }
     }
 }

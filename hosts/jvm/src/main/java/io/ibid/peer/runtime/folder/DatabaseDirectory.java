@@ -4,7 +4,9 @@ import io.ibid.core.env.Blobs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -279,6 +282,44 @@ public final class DatabaseDirectory implements AutoCloseable {
         }
         if (first != null) {
             throw first;
+        }
+    }
+
+    /** A storage that rejects every write. */
+    private record ReadOnlyStorage(Storage storage, Supplier<IbidException> refusal) implements Storage {
+        @Override
+        public Snapshot snapshot() {
+            return storage.snapshot();
+        }
+
+        @Override
+        public void write(Batch batch) {
+            throw refusal.get();
+        }
+
+        @Override
+        public void sync() {
+            storage.sync();
+        }
+
+        @Override
+        public void verifyBlocks() {
+            storage.verifyBlocks();
+        }
+
+        @Override
+        public long syncs() {
+            return storage.syncs();
+        }
+
+        @Override
+        public void closeSnapshots() {
+            storage.closeSnapshots();
+        }
+
+        @Override
+        public void close() {
+            storage.close();
         }
     }
 }
