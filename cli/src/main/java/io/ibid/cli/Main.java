@@ -37,6 +37,7 @@ import io.ibid.cli.terminal.Installation;
 import io.ibid.cli.terminal.OutputFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.stream.ForwardProxy;
+import io.ibid.runtime.version.Release;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.util.List;
@@ -47,8 +48,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -57,7 +60,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "./ibid",
         description = "An offline-first document database that syncs peer to peer and with a server.",
-        versionProvider = Version.class,
+        versionProvider = Main.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExample:%n",
         footer = {"  ./ibid demo", "", "./ibid COMMAND --help explains a command."},
@@ -231,5 +234,23 @@ public final class Main implements Runnable {
 
     private static String sentence(Exception problem) {
         return Objects.requireNonNullElse(problem.getMessage(), problem.toString());
+    }
+
+    /** {@code --help}, the same for every command. */
+    static final class HelpOption {
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help.")
+        @SuppressWarnings("UnusedVariable") // picocli prints the help by itself
+        private boolean requested;
+    }
+
+    /** The output of {@code --version}: Ibid's version, the commit that it was built from, and the JVM's version. */
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"ibid " + Release.VERSION, "commit " + Release.commit(), "Java " + Runtime.version()};
+        }
     }
 }

@@ -6,7 +6,10 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -54,6 +57,41 @@ public final class LogOptions {
                 encoder.setLayout(new JsonLayout());
             }
             command.setErr(new PrintWriter(new JsonLineWriter(command.getErr()), true));
+        }
+    }
+
+    /**
+     * Turns the notes and errors that a command prints into JSON events, so that stderr holds nothing else. Each flush ends
+     * an event.
+     */
+    static final class JsonLineWriter extends Writer {
+        private final Writer target;
+        private final StringBuilder pending = new StringBuilder();
+
+        JsonLineWriter(Writer target) {
+            this.target = target;
+        }
+
+        @Override
+        public synchronized void write(char[] characters, int offset, int length) {
+            pending.append(characters, offset, length);
+        }
+
+        @Override
+        public synchronized void flush() throws IOException {
+            String message = pending.toString().strip();
+            pending.setLength(0);
+            if (!message.isEmpty()) {
+                String level =
+                        message.startsWith("error: ") ? "ERROR" : message.startsWith("warning: ") ? "WARN" : "INFO";
+                target.write(JsonLayout.line(JsonLayout.fields(Instant.now(), level, "io.ibid.cli", message)));
+            }
+            target.flush();
+        }
+
+        @Override
+        public void close() throws IOException {
+            flush();
         }
     }
 }

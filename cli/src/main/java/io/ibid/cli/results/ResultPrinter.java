@@ -126,4 +126,23 @@ public final class ResultPrinter {
             return "written";
         }
     }
+
+    /** Prints one JSON object per line. */
+    private static final class JsonLines implements RowPrinter {
+        private final PrintWriter out;
+
+        JsonLines(PrintWriter out) {
+            this.out = out;
+        }
+
+        @Override
+        public void add(Value.Struct row) {
+            out.append(Printable.json(row) + '\n');
+        }
+
+        @Override
+        public void finish() {
+            out.flush();
+        }
+    }
 }

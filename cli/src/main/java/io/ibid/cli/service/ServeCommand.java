@@ -2,10 +2,13 @@ package io.ibid.cli.service;
 
 import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cluster.feed.KafkaSinkType;
+import io.ibid.cluster.node.ClusterNode;
 import io.ibid.cluster.node.NodeOptions;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -115,6 +118,22 @@ public final class ServeCommand implements Callable<Integer> {
             PeerAddress.parse(address.toString()).resolveLoopback();
         } catch (UnknownHostException reportedWhenListening) {
             // Opening the port fails next, and names the host.
+        }
+    }
+
+    /** {@code serve --kafka}: runs one server of a cluster, until the process is stopped. */
+    private static final class ClusterProcess {
+        private ClusterProcess() {}
+
+        static int serve(ServiceLifecycle lifecycle, NodeOptions cluster, ServerOptions http, Address peerPort)
+                throws InterruptedException {
+            ClusterNode node = lifecycle.own(ClusterNode.open(cluster));
+            http.sinkTypes(List.of(new KafkaSinkType(cluster.kafka())));
+            Server server = Server.start(node, http.extraMeters(node.meters()));
+            lifecycle.announce(server, http);
+            lifecycle.announcePeerPort(server.listenForPeers(peerPort.toString()));
+            node.awaitReady(server);
+            return lifecycle.serve();
         }
     }
 }

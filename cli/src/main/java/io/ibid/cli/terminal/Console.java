@@ -4,10 +4,12 @@ import io.ibid.transfer.file.UnixFileType;
 import io.ibid.transfer.message.Printable;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /**
  * The process's standard streams, and what the launcher knows about the terminal. A JVM cannot cheaply tell which of
@@ -91,5 +93,30 @@ public final class Console {
 
     private static PrintWriter writer(OutputStream stream) {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
+    }
+
+    /**
+     * Standard output, which fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} swallows an
+     * {@link IOException}.
+     */
+    private static final class StandardOutput extends OutputStream {
+        static final Path PATH = Path.of("/dev/stdout");
+
+        private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
+
+        @Override
+        public void write(int character) {
+            write(new byte[] {(byte) character}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            try {
+                out.write(bytes, offset, length);
+            } catch (IOException unwritable) {
+                // A pipe fails only when its reader has closed it.
+                throw new OutputFailure(String.valueOf(unwritable.getMessage()), UnixFileType.PIPE.isTypeOf(PATH));
+            }
+        }
     }
 }

@@ -40,7 +40,7 @@ class LayoutTest {
     @Test
     void a_message_of_the_command_becomes_an_event() {
         StringWriter stderr = new StringWriter();
-        new PrintWriter(new JsonLineWriter(stderr), true).println("error: two\nlines");
+        new PrintWriter(new LogOptions.JsonLineWriter(stderr), true).println("error: two\nlines");
         assertThat(stderr.toString()).hasLineCount(1).contains("\"level\":\"ERROR\"", "\"error: two\\nlines\"");
     }
 }

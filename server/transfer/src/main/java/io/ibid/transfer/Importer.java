@@ -1,14 +1,17 @@
 package io.ibid.transfer;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.CsvSource;
+import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
 import io.ibid.transfer.file.FileName;
 import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.file.Warnings;
 import io.ibid.transfer.json.ArchiveSource;
 import io.ibid.transfer.json.JsonOptions;
@@ -21,9 +24,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Imports one file: detects its format, validates all of it, and only then writes. An instance is used once. */
 public final class Importer {
@@ -177,5 +182,42 @@ public final class Importer {
                 + (skipped == 0 ? "" : ", " + Count.number(skipped) + " existed already")
                 + " in " + Count.duration(elapsedMs)
                 + " (" + Count.number(Count.rate(writer.processed(), elapsedMs)) + "/s)";
+    }
+
+    /** Gives each document of a table or JSON file the value of one of its fields as {@code _id}. The field stays. */
+    private record IdFromField(EntrySource source, String field, InputFile file, Warnings warnings)
+            implements EntrySource {
+        @Override
+        public String describe() {
+            return source.describe() + ", ids from " + field;
+        }
+
+        @Override
+        public void read(Consumer<Entry> consumer) {
+            source.read(entry -> consumer.accept(entry instanceof Entry.Document document ? withId(document) : entry));
+        }
+
+        private Entry withId(Entry.Document document) {
+            Value.Struct fields = document.content().fields();
+            Value id = fields.get(field);
+            if (id.equals(Value.MISSING) || id.equals(Value.NULL)) {
+                List<String> names = IntStream.range(0, fields.size())
+                        .filter(i -> !fields.value(i).equals(Value.NULL))
+                        .mapToObj(fields::name)
+                        .toList();
+                throw file.failure(
+                        document.line(),
+                        "--id names " + Warnings.quote(field) + ", which has no value here"
+                                + (names.isEmpty() ? "" : "; the fields are " + Warnings.names(names)));
+            }
+            if (!document.id().equals(Value.MISSING) && !document.id().equals(id)) {
+                warnings.add("replaced id", () -> file.at(document.line(), "--id replaces the _id of this document"));
+            }
+            return new Entry.Document(
+                    document.line(),
+                    document.collection(),
+                    TypedDocument.plain(TypedDocument.withId(fields, id)),
+                    document.bytes());
+        }
     }
 }

@@ -12,10 +12,12 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Server;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.forward.Cluster;
@@ -361,6 +363,32 @@ public final class ClusterNode implements Cluster, AutoCloseable {
             Participation joined = participation;
             if (joined != null) {
                 joined.close();
+            }
+        }
+    }
+
+    /**
+     * Runs statements on an in-memory database. A follower runs no statements, so it would otherwise load their classes in
+     * the middle of a failover.
+     */
+    private static final class WarmUp {
+        private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+        private static final List<String> STATEMENTS = List.of(
+                "INSERT INTO things DOCUMENTS ({'_id': 1, 'n': 1}) ON ID CONFLICT DO UPDATE",
+                "UPDATE things SET n = n + 1 WHERE _id = 1",
+                "SELECT * FROM things WHERE n > 0");
+
+        private WarmUp() {}
+
+        static void run() {
+            try (OpenDatabase database =
+                    OpenDatabase.open(DatabaseOptions.peer(null, "warm-up").under(Map.of()))) {
+                for (String statement : STATEMENTS) {
+                    database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                            .close();
+                }
+            } catch (IbidException e) {
+                LOG.info("Cannot warm up, so the first failover to this server will take longer: {}", e.getMessage());
             }
         }
     }

@@ -1,12 +1,15 @@
 package io.ibid.cluster.replica;
 
+import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.replication.Term;
+import io.ibid.core.storage.Storage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Leadership;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -203,5 +206,34 @@ final class Tenure {
         isStopped = true;
         wakeups.release();
         Replica.join(thread);
+    }
+
+    /** The storage, the blobs and the read barrier with which the database of one {@link Term} is opened. */
+    private record TermLeadership(Monitor monitor, Term term, Storage storage, ReplicaObjects objects)
+            implements Leadership {
+
+        TermLeadership(Monitor monitor, Term term, ReplicaObjects objects) {
+            this(monitor, term, new TermStorage(monitor, term), objects);
+        }
+
+        @Override
+        public Blobs blobs(Blobs local) {
+            return objects.blobs(term.number(), local);
+        }
+
+        @Override
+        public long mark() {
+            return monitor.get(term::mark);
+        }
+
+        @Override
+        public void await(long mark) {
+            monitor.await(() -> term.passesBarrier(mark));
+        }
+
+        @Override
+        public void checkAvailable() {
+            monitor.run(term::checkAvailable);
+        }
     }
 }

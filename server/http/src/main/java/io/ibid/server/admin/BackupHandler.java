@@ -5,6 +5,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Checkpoint;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.Manifest;
@@ -12,6 +13,8 @@ import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
 import io.ibid.server.audit.AuditHandler;
 import io.ibid.server.audit.AuditLog;
+import io.ibid.server.auth.DeviceCredentials;
+import io.ibid.server.database.DatabaseConfiguration;
 import io.ibid.server.database.Databases;
 import io.ibid.server.feed.SinkTypes;
 import io.ibid.server.http.Failure;
@@ -21,6 +24,7 @@ import io.ibid.server.tls.TlsChoice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -153,5 +157,18 @@ public final class BackupHandler {
         String reason = String.valueOf(cause.getMessage());
         LOG.warn("A backup for {} was not completed: {}", exchange.principal().name(), reason);
         audit.recordFailure(exchange, ACTION, reason);
+    }
+
+    /** The single list of the operator's secrets in a database, which an administrator's backup must not contain. */
+    private static final class OperatorSecrets {
+        private OperatorSecrets() {}
+
+        static void withholdFrom(BackupSource source, SinkTypes sinks) {
+            source.keepOnlyOwnKeys(); // not the operator key's hash, nor a regional server's login at its upstream
+            Checkpoint store = source.checkpoint();
+            store.replaceLocalState(DatabaseConfiguration.NAMESPACE, Map.of());
+            DeviceCredentials.withholdDevelopmentToken(store);
+            store.replaceFeeds(feed -> feed.withSink(sinks.withoutOperatorSecrets(feed.sink())));
+        }
     }
 }

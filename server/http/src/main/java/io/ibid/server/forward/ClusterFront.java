@@ -29,12 +29,19 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -283,6 +290,42 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         connections.close();
         for (Runnable port = ports.poll(); port != null; port = ports.poll()) {
             port.run();
+        }
+    }
+
+    /** Guesses the address under which other machines reach this one. */
+    private static final class MachineAddress {
+        private MachineAddress() {}
+
+        /**
+         * Returns the address of the machine's name. If that is a loopback address, as on Debian, it returns the first
+         * address of an interface, preferring IPv4 to IPv6.
+         */
+        static InetAddress find() throws SocketException {
+            List<InetAddress> candidates = new ArrayList<>();
+            List<NetworkInterface> interfaces = NetworkInterface.networkInterfaces()
+                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                    .toList();
+            for (NetworkInterface network : interfaces) {
+                if (network.isUp()) {
+                    network.inetAddresses()
+                            .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                            .forEach(candidates::add);
+                }
+            }
+            InetAddress named = ofName();
+            return candidates.stream()
+                    .min(Comparator.comparing((InetAddress address) -> !address.equals(named))
+                            .thenComparing(address -> !(address instanceof Inet4Address)))
+                    .orElse(InetAddress.getLoopbackAddress());
+        }
+
+        private static @Nullable InetAddress ofName() {
+            try {
+                return InetAddress.getLocalHost();
+            } catch (UnknownHostException nameHasNoAddress) {
+                return null;
+            }
         }
     }
 }

@@ -4,13 +4,22 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.common.tls.Tls;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Headers;
+import io.helidon.http.HttpPrologue;
+import io.helidon.http.WritableHeaders;
+import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
 import io.helidon.webserver.http1.Http1ConnectionSelector;
+import io.helidon.webserver.http1.spi.Http1RoutedUpgrade;
+import io.helidon.webserver.http1.spi.Http1RoutedUpgrader;
+import io.helidon.webserver.spi.ServerConnection;
 import io.helidon.webserver.websocket.WsConfig;
 import io.helidon.webserver.websocket.WsRouting;
+import io.helidon.webserver.websocket.WsUpgrader;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.tls.CertificateSource;
@@ -22,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -171,5 +181,34 @@ public final class HttpEndpoint implements AutoCloseable {
     public void close() {
         server.stop();
         readTimeout.close();
+    }
+
+    /**
+     * Upgrades to a WebSocket for any origin that the {@link UpgradeGuard} has accepted. The web server's own list of
+     * origins has no wildcard.
+     */
+    private static final class AnyOriginUpgrader implements Http1RoutedUpgrader {
+        @Override
+        public String supportedProtocol() {
+            return "websocket";
+        }
+
+        @Override
+        public ServerConnection upgrade(
+                ConnectionContext connection, HttpPrologue prologue, WritableHeaders<?> headers) {
+            return allowingOriginOf(headers).upgrade(connection, prologue, headers);
+        }
+
+        @Override
+        public Optional<Http1RoutedUpgrade> routedUpgrade(
+                ConnectionContext connection, HttpPrologue prologue, WritableHeaders<?> headers) {
+            return allowingOriginOf(headers).routedUpgrade(connection, prologue, headers);
+        }
+
+        private static Http1RoutedUpgrader allowingOriginOf(Headers headers) {
+            WsConfig.Builder config = WsConfig.builder();
+            headers.first(HeaderNames.ORIGIN).ifPresent(config::addOrigin);
+            return (Http1RoutedUpgrader) WsUpgrader.create(config.build());
+        }
     }
 }

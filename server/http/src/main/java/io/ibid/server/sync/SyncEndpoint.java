@@ -13,6 +13,8 @@ import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
@@ -20,7 +22,11 @@ import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.admission.Admission;
+import io.ibid.server.admission.Client;
+import io.ibid.server.admission.Lease;
+import io.ibid.server.admission.Resource;
 import io.ibid.server.auth.DeviceCredentials;
+import io.ibid.server.auth.DeviceCredentials.HelloVerifier;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
@@ -171,6 +177,34 @@ public final class SyncEndpoint {
                             credentials.of(database).verifierFor(upgrade), admission, database, Connection.current()),
                     database.open().sync()::attach,
                     client);
+        }
+    }
+
+    /**
+     * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but may
+     * be evicted when the port is full.
+     */
+    private record ClaimingVerifier(
+            HelloVerifier verifier,
+            Admission admission,
+            HostedDatabase database,
+            @Nullable Connection connection) implements HelloVerifier {
+        @Override
+        public void prepare(byte[] credential) {
+            verifier.prepare(credential);
+        }
+
+        @Override
+        public Grant verify(PeerKey device, byte[] credential) {
+            Grant grant = verifier.verify(device, credential);
+            if (connection != null) {
+                Client user = new Client(database.id(), "user:" + grant.userId(), Client.Kind.of(grant.permissions()));
+                Lease lease = admission.shareOf(user, database).tryTake(Resource.CONNECTIONS);
+                if (lease != null) {
+                    connection.claim(lease::close);
+                }
+            }
+            return grant;
         }
     }
 }

@@ -16,7 +16,8 @@ public class TokenBucketsTest {
                 .with(ListenerThreshold.RATE_LIMIT_CLIENTS, 2)
                 .install()) {
             AtomicLong nanos = new AtomicLong(-5);
-            TokenBuckets buckets = new TokenBuckets(Objects.requireNonNull(Rate.parse("2/10s")), nanos::get);
+            RateLimiter.TokenBuckets buckets =
+                    new RateLimiter.TokenBuckets(Objects.requireNonNull(Rate.parse("2/10s")), nanos::get);
             assertThat(Stream.of("a", "a", "a", "b", "b").map(buckets::take))
                     .containsExactly(0L, 0L, 5_000_000_000L, 0L, 0L);
             nanos.addAndGet(5_000_000_000L);
