@@ -323,10 +323,10 @@ public final class SimulateCommand implements Callable<Integer> {
         return 0;
     }
 
-    private CommandFailure broken(Violation violation, long found, int peersOfWorld, String option) {
+    private CommandFailure broken(Violation violation, long found, int peersOfRun, String option) {
         return CommandFailure.failure("seed " + found + " violated an invariant: "
                 + shortened(String.valueOf(violation.getMessage())) + "; repeat it with ./ibid simulate --seed " + found
-                + (peersOfWorld == 0 ? "" : " --peers " + peersOfWorld)
+                + (peersOfRun == 0 ? "" : " --peers " + peersOfRun)
                 + (broken == null ? "" : " --break " + broken)
                 + (thresholds == null
                         ? ""

@@ -11,10 +11,10 @@ import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.failover.Clients;
+import io.ibid.simulation.failover.FailoverContext;
 import io.ibid.simulation.failover.FailoverFaults;
 import io.ibid.simulation.failover.SimulatedLog;
 import io.ibid.simulation.failover.SimulatedServer;
-import io.ibid.simulation.failover.Surroundings;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -83,7 +83,7 @@ public final class FailoverRun {
         this.log = new SimulatedLog(time, random.split());
         SimulatedNetwork network = new SimulatedNetwork(time, random.split(), 5_000, 1L << 40);
         long batchBytes = random.nextBoolean() ? random.nextLong(1_000, 10_000) : Long.MAX_VALUE;
-        Surroundings run = new Surroundings(time, random.split(), log, network, batchBytes, this::note);
+        FailoverContext run = new FailoverContext(time, random.split(), log, network, batchBytes, this::note);
         this.servers = IntStream.range(0, SERVERS)
                 .mapToObj(number -> new SimulatedServer(run, "server-" + number))
                 .toList();
@@ -91,7 +91,7 @@ public final class FailoverRun {
         this.faults = new FailoverFaults(run, servers);
         Machine machine = Machine.quick(8 << 20, 1 << 20, 256 << 20);
         this.device = new SimulatedPeer(time, network, machine, random.split(), 0, false, SimulatedPeer.DATABASE)
-                .start(List.of(Surroundings.ADDRESS), Clients.queries())
+                .start(List.of(FailoverContext.ADDRESS), Clients.queries())
                 .database();
     }
 
@@ -182,7 +182,7 @@ public final class FailoverRun {
         long endUs = time.nowUs() + RECOVERY_US;
         do {
             if (time.nowUs() > endUs) {
-                throw new Violation("C6", "the faults have ended, but it never happens that " + what);
+                throw new Violation("C6", "the faults have ended, but this never becomes true: " + what);
             }
             time.runUntil(time.nowUs() + 1_000_000);
         } while (!condition.getAsBoolean());

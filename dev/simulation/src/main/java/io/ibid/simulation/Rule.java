@@ -11,60 +11,60 @@ import java.util.Optional;
  * without it.
  */
 public enum Rule {
-    LWWDROP(Promise.DOCUMENTS),
-    NOREAP(Promise.DOCUMENTS),
-    NOZERO(Promise.DOCUMENTS),
-    NOMEM(Promise.DOCUMENTS),
-    EXISTUPD(Promise.DOCUMENTS),
-    HIDEINSERT(Promise.DOCUMENTS),
-    INITDOT(Promise.DOCUMENTS),
-    INITUNDEL(Promise.DOCUMENTS),
-    INITZERO(Promise.DOCUMENTS),
-    ONETYPE(Promise.DOCUMENTS),
-    ARRIVAL(Promise.DOCUMENTS),
-    ONEACTOR(Promise.DOCUMENTS),
-    PROGRESSIVE(Promise.ORDER),
-    NOFLOOR(Promise.ORDER),
-    NODEPART(Promise.ORDER),
-    SPLITBACKFILL(Promise.ORDER),
-    AMNESIA(Promise.ORDER),
-    NOTAG(Promise.ORDER),
-    TAGCUT(Promise.ORDER),
-    NEEDLOST(Promise.ORDER),
-    PROGLANE(Promise.ORDER),
-    PROGMULTI(Promise.ORDER),
-    DIRTYCUT(Promise.ORDER),
-    SPLITLANE(Promise.ORDER),
-    HALFUNIT(Promise.WHOLE),
-    OBSEARLY(Promise.WHOLE),
-    NOECHO(Promise.AGREEMENT),
-    ECHOMEM(Promise.AGREEMENT),
-    OLDTOKEN(Promise.AGREEMENT),
-    NOANCHOR(Promise.AGREEMENT),
-    ANCHORACK(Promise.AGREEMENT),
-    NOFORGET(Promise.AGREEMENT),
-    NOHELD(Promise.AGREEMENT),
-    LAZYLOST(Promise.AGREEMENT),
-    RECONCOUNT(Promise.AGREEMENT),
-    TOKENAHEAD(Promise.TOKENS),
-    NOCHAIN(Promise.TOKENS),
-    NOLEASE(Promise.DOTS),
-    EARLYSEND(Promise.DURABLE),
-    EARLYACK(Promise.DURABLE),
-    SAMEACK(Promise.DURABLE),
-    ECHOLEAK(Promise.FORBIDDEN),
-    NOSCOPE(Promise.FORBIDDEN),
-    NOPERM(Promise.FORBIDDEN),
-    NOWRITE(Promise.FORBIDDEN),
-    NOREVOKE(Promise.FORBIDDEN),
-    NOCREDIT(Promise.BOUNDS),
-    NOLIMIT(Promise.BOUNDS),
-    BADDOT(Promise.BOUNDS),
-    APPLYCLOCK(Promise.REPLICAS),
-    NOFENCE(Promise.FAILOVER);
+    LWWDROP(Invariants.DOCUMENTS),
+    NOREAP(Invariants.DOCUMENTS),
+    NOZERO(Invariants.DOCUMENTS),
+    NOMEM(Invariants.DOCUMENTS),
+    EXISTUPD(Invariants.DOCUMENTS),
+    HIDEINSERT(Invariants.DOCUMENTS),
+    INITDOT(Invariants.DOCUMENTS),
+    INITUNDEL(Invariants.DOCUMENTS),
+    INITZERO(Invariants.DOCUMENTS),
+    ONETYPE(Invariants.DOCUMENTS),
+    ARRIVAL(Invariants.DOCUMENTS),
+    ONEACTOR(Invariants.DOCUMENTS),
+    PROGRESSIVE(Invariants.ORDER),
+    NOFLOOR(Invariants.ORDER),
+    NODEPART(Invariants.ORDER),
+    SPLITBACKFILL(Invariants.ORDER),
+    AMNESIA(Invariants.ORDER),
+    NOTAG(Invariants.ORDER),
+    TAGCUT(Invariants.ORDER),
+    NEEDLOST(Invariants.ORDER),
+    PROGLANE(Invariants.ORDER),
+    PROGMULTI(Invariants.ORDER),
+    DIRTYCUT(Invariants.ORDER),
+    SPLITLANE(Invariants.ORDER),
+    HALFUNIT(Invariants.WHOLE),
+    OBSEARLY(Invariants.WHOLE),
+    NOECHO(Invariants.AGREEMENT),
+    ECHOMEM(Invariants.AGREEMENT),
+    OLDTOKEN(Invariants.AGREEMENT),
+    NOANCHOR(Invariants.AGREEMENT),
+    ANCHORACK(Invariants.AGREEMENT),
+    NOFORGET(Invariants.AGREEMENT),
+    NOHELD(Invariants.AGREEMENT),
+    LAZYLOST(Invariants.AGREEMENT),
+    RECONCOUNT(Invariants.AGREEMENT),
+    TOKENAHEAD(Invariants.TOKENS),
+    NOCHAIN(Invariants.TOKENS),
+    NOLEASE(Invariants.DOTS),
+    EARLYSEND(Invariants.DURABLE),
+    EARLYACK(Invariants.DURABLE),
+    SAMEACK(Invariants.DURABLE),
+    ECHOLEAK(Invariants.FORBIDDEN),
+    NOSCOPE(Invariants.FORBIDDEN),
+    NOPERM(Invariants.FORBIDDEN),
+    NOWRITE(Invariants.FORBIDDEN),
+    NOREVOKE(Invariants.FORBIDDEN),
+    NOCREDIT(Invariants.BOUNDS),
+    NOLIMIT(Invariants.BOUNDS),
+    BADDOT(Invariants.BOUNDS),
+    APPLYCLOCK(Invariants.REPLICAS),
+    NOFENCE(Invariants.FAILOVER);
 
     /** A group of related invariants. */
-    private enum Promise {
+    private enum Invariants {
         DOCUMENTS("I1, I13 and the tables of documents"),
         ORDER("I2"),
         WHOLE("I3, I-OBS"),
@@ -77,17 +77,17 @@ public enum Rule {
         REPLICAS("I14"),
         FAILOVER("C1 to C6, with --cluster");
 
-        private final String invariants;
+        private final String names;
 
-        Promise(String invariants) {
-            this.invariants = invariants;
+        Invariants(String names) {
+            this.names = names;
         }
     }
 
-    private final Promise promise;
+    private final Invariants group;
 
-    Rule(Promise promise) {
-        this.promise = promise;
+    Rule(Invariants group) {
+        this.group = group;
     }
 
     /** Returns the rule's name on the command line. */
@@ -107,16 +107,16 @@ public enum Rule {
 
     /** Returns a table with one line for each group of invariants, which lists the rules of that group. */
     public static List<String> table() {
-        return Arrays.stream(Promise.values())
-                .map(promise -> String.format(
+        return Arrays.stream(Invariants.values())
+                .map(group -> String.format(
                         Locale.ROOT,
                         "%-36s%s",
-                        promise.invariants,
+                        group.names,
                         String.join(
                                 ", ",
                                 Arrays.stream(values())
                                         .filter(rule ->
-                                                rule.promise == promise || (rule == AMNESIA && promise == Promise.DOTS))
+                                                rule.group == group || (rule == AMNESIA && group == Invariants.DOTS))
                                         .map(Rule::text)
                                         .toList())))
                 .toList();

@@ -20,21 +20,21 @@ import io.ibid.simulation.fault.FileFaults;
 import io.ibid.simulation.fault.Restores;
 import io.ibid.simulation.fault.Roaming;
 import io.ibid.simulation.fault.Storm;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.network.VirtualTime;
 import io.ibid.simulation.oracle.AntiEntropyFilter;
-import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.oracle.IndexOracle;
 import io.ibid.simulation.oracle.LeakOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.oracle.ObserverOracle;
 import io.ibid.simulation.oracle.Oracle;
@@ -46,7 +46,7 @@ import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.User;
 import io.ibid.simulation.scenario.RunPlan;
 import io.ibid.simulation.scenario.Scenario;
-import io.ibid.simulation.scenario.Stage;
+import io.ibid.simulation.scenario.ScenarioDriver;
 import io.ibid.simulation.workload.Backlog;
 import io.ibid.simulation.workload.IndexChanges;
 import io.ibid.simulation.workload.ShopDay;
@@ -72,7 +72,7 @@ import org.jspecify.annotations.Nullable;
  * repaired and nothing is written. Within a bounded time, the peers must then converge, acknowledge every commit, and
  * become idle.
  */
-public final class SimulationRun implements Cluster {
+public final class SimulationRun implements Simulation {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
     private static final double FILE_FAULTS_PER_PEER_AND_SECOND = 0.4;
@@ -94,17 +94,17 @@ public final class SimulationRun implements Cluster {
     private final Workload workload;
     private final IndexChanges indexes;
     private final Guarantees guarantees;
-    private final LeakOracle secrets;
+    private final LeakOracle leakOracle;
     private final MessageLog seen = new MessageLog();
-    private final ClusterOracle judgement;
+    private final MeshOracle meshOracle;
     private final Faults faults;
     private final @Nullable FileFaults fileFaults;
     private final Inspection inspection = new Inspection();
-    private final SubscriptionChanges turnover;
+    private final SubscriptionChanges subscriptionChanges;
     private final @Nullable Shop shop;
     private final @Nullable Roaming roaming;
     private final List<SimulatedPeer> peers = new ArrayList<>();
-    private final List<ObserverOracle> watching = new ArrayList<>();
+    private final List<ObserverOracle> observerOracles = new ArrayList<>();
     private boolean busy = true;
     private long commits;
     private long lastCommitUs;
@@ -179,8 +179,8 @@ public final class SimulationRun implements Cluster {
         this.network = new SimulatedNetwork(time, random.split(), machine.latencyUsMax(), machine.bytesPerSecond());
         this.guarantees = new Guarantees(plan.population());
         this.oracle = new Oracle(guarantees, plan.isCrowd() ? CROWD_WATCHED_ONE_IN : 1);
-        this.secrets = new LeakOracle(guarantees, plan.peers());
-        this.workload = new Workload(plan.population(), plan.traffic(), oracle, secrets, random.split());
+        this.leakOracle = new LeakOracle(guarantees, plan.peers());
+        this.workload = new Workload(plan.population(), plan.traffic(), oracle, leakOracle, random.split());
         this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
         for (int i = 0; i < plan.peers(); i++) {
             boolean isServer = plan.population().servers().get(i);
@@ -188,7 +188,7 @@ public final class SimulationRun implements Cluster {
                     new SimulatedPeer(time, network, machine, random.split(), i, isServer, SimulatedPeer.DATABASE);
             peer.release = plan.release(i);
             peer.powerProfile = plan.isInBackground(i) ? "BACKGROUND" : "FOREGROUND";
-            if (plan.schedule() == null) {
+            if (plan.scenario() == null) {
                 peer.interceptor = () -> new AntiEntropyFilter(oracle, peer, inspection);
             }
             if (plan.isOnFiles(i)) {
@@ -197,22 +197,23 @@ public final class SimulationRun implements Cluster {
             }
             peers.add(peer);
         }
-        network.tap((from, to, frame) -> secrets.sent(numberOf(from), numberOf(to), frame));
+        network.tap((from, to, frame) -> leakOracle.sent(numberOf(from), numberOf(to), frame));
         if (machine.isProgressive()) {
-            guarantees.believe(this::isComplete);
+            guarantees.trustCompleteness(this::isComplete);
         }
-        this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
+        this.meshOracle = new MeshOracle(plan.conditions(), oracle, peers);
         this.faults = new Faults(this, plan.traffic(), random.split());
         this.fileFaults = plan.damagesFiles()
                 ? new FileFaults(this, faults, plan.population().servers()::get, random.split())
                 : null;
-        this.turnover = new SubscriptionChanges(
+        this.subscriptionChanges = new SubscriptionChanges(
                 this, plan.population(), plan.traffic(), guarantees, plan.isOrdered(), random.split());
         this.shop = plan.isShop() ? openShop() : null;
         this.roaming = plan.hasRadios() ? new Roaming(this, devices(), random.split()) : null;
         if (plan.isStormy()) {
-            Storm storm = new Storm(this, machine, faults, turnover, shop == null ? null : shop.day, random.split());
-            listen(storm::connected, storm::heard);
+            Storm storm = new Storm(
+                    this, machine, faults, subscriptionChanges, shop == null ? null : shop.day, random.split());
+            listen(storm::connected, storm::onMessage);
         } else if (!plan.isCrowd()) {
             listen(connection -> {}, (connection, message) -> {});
         }
@@ -239,13 +240,13 @@ public final class SimulationRun implements Cluster {
         });
     }
 
-    private void listen(Consumer<Connection> connected, BiConsumer<Connection, Message> heard) {
+    private void listen(Consumer<Connection> connected, BiConsumer<Connection, Message> onMessage) {
         // Only a hostile peer sends from the address of an absent peer, and its frames need not be decodable.
         network.listen(connection -> {
             connected.accept(connection);
             return isAbsent(peer(connection.from()))
                     ? frame -> {}
-                    : seen.reader(message -> heard.accept(connection, message));
+                    : seen.reader(message -> onMessage.accept(connection, message));
         });
     }
 
@@ -299,11 +300,11 @@ public final class SimulationRun implements Cluster {
         Violation violation = null;
         try {
             trace.add("simulator", "begin", plan.population());
-            Scenario schedule = plan.schedule();
-            if (schedule == null) {
-                beBusy(plan.traffic());
+            Scenario scenario = plan.scenario();
+            if (scenario == null) {
+                runBusyPhase(plan.traffic());
             } else {
-                schedule.play(new Stage(this, oracle, random.split()));
+                scenario.play(new ScenarioDriver(this, oracle, random.split()));
             }
             calm();
             if (shop != null) {
@@ -313,19 +314,19 @@ public final class SimulationRun implements Cluster {
             if (roaming != null) {
                 time.runUntil(time.nowUs() + RADIO_MESH_US);
                 runUntilQuiet();
-                judgement.radiosFormOneMesh();
+                meshOracle.radiosFormOneMesh();
                 roaming.reunite();
             }
             runUntilQuiet();
             checkFinalState();
             if (shop != null) {
                 closeShop(shop);
-            } else if (schedule == null && turnover.openScopes()) {
+            } else if (scenario == null && subscriptionChanges.openScopes()) {
                 settleAgain();
             }
         } catch (Violation found) {
             violation = found;
-        } catch (RuntimeException | AssertionError broken) { // the database itself has noticed that something cannot be
+        } catch (RuntimeException | AssertionError broken) { // an assertion of the database has failed
             violation = new Violation("broken", broken);
         }
         return new Report(
@@ -349,18 +350,18 @@ public final class SimulationRun implements Cluster {
     private void settleAgain() {
         runUntilQuiet();
         if (roaming != null) {
-            judgement.radiosFormOneMesh();
+            meshOracle.radiosFormOneMesh();
         }
         checkFinalState();
     }
 
     private void checkFinalState() {
-        secrets.check();
-        if (plan.schedule() == null) {
+        leakOracle.check();
+        if (plan.scenario() == null) {
             seen.requireNobodyAccused();
         }
-        judgement.settled(plan.traffic().collections());
-        watching.forEach(ObserverOracle::settled);
+        meshOracle.settled(plan.traffic().collections());
+        observerOracles.forEach(ObserverOracle::settled);
     }
 
     private void closeShop(Shop open) {
@@ -410,23 +411,23 @@ public final class SimulationRun implements Cluster {
     }
 
     /** Runs the busy phase of a run without a scenario, in which all actions are random. */
-    private void beBusy(Traffic traffic) {
+    private void runBusyPhase(Traffic traffic) {
         peers.stream().filter(peer -> !isAbsent(peer)).forEach(this::arrive);
         repeat(traffic.writesPerSecond(), () -> write(any()));
-        repeat(traffic.faultsPerSecond(), faults::happen);
+        repeat(traffic.faultsPerSecond(), faults::injectOne);
         repeat(traffic.indexingsPerSecond(), this::changeIndex);
-        repeat(traffic.subscriptionChangesPerSecond(), turnover::changeSubscription);
-        repeat(traffic.scopesPerSecond(), turnover::changeScope);
+        repeat(traffic.subscriptionChangesPerSecond(), subscriptionChanges::changeSubscription);
+        repeat(traffic.scopesPerSecond(), subscriptionChanges::changeScope);
         if (shop != null) {
             ShopDay day = shop.day;
             repeat(SHOP_ACTIONS_PER_PEER_AND_SECOND * plan.peers(), () -> day.act(any()));
         }
         if (roaming != null) {
-            repeat(MOVES_PER_PEER_AND_SECOND * plan.peers(), roaming::happen);
+            repeat(MOVES_PER_PEER_AND_SECOND * plan.peers(), roaming::injectOne);
         }
         if (fileFaults != null) {
             double perPeer = FILE_FAULTS_PER_PEER_AND_SECOND / (plan.hasRadios() ? 10 : 1);
-            repeat(perPeer * plan.peers(), () -> fileFaults.happen(any()));
+            repeat(perPeer * plan.peers(), () -> fileFaults.injectOne(any()));
         }
         if (plan.restoresFolders()) {
             Restores restores = new Restores(this, random.split());
@@ -499,7 +500,7 @@ public final class SimulationRun implements Cluster {
         }
         if (random.nextInt(100) < plan.traffic().watchPercent()) {
             List<String> collections = plan.traffic().collections();
-            watching.add(new ObserverOracle(
+            observerOracles.add(new ObserverOracle(
                     peer, collections.get(random.nextInt(collections.size())), time, random.split()));
         }
         inspection.run(() -> started(peer, process));
@@ -511,7 +512,7 @@ public final class SimulationRun implements Cluster {
      */
     private void startAgainLater(SimulatedPeer peer, IbidException failure) {
         FileDisk files = peer.files();
-        if (files == null || !files.wasTroubled() || failure.code() != ErrorCode.STORE_BACKEND) {
+        if (files == null || !files.hadTransientFault() || failure.code() != ErrorCode.STORE_BACKEND) {
             throw new Violation("I20", failure);
         }
         trace.add(peer.address(), "failed", String.valueOf(failure.getMessage()));
@@ -536,15 +537,15 @@ public final class SimulationRun implements Cluster {
                             + (peer.release == Release.CURRENT ? "" : " as " + peer.release));
             boolean isRestored = peer.takeRestored();
             noteDestruction(peer, state, isRestored);
-            judgement.started(number, state);
-            secrets.started(number, state);
+            meshOracle.started(number, state);
+            leakOracle.started(number, state);
             if (isRestored) {
                 oracle.restored(number, state);
             } else {
                 oracle.reopened(number, state);
             }
-            if (plan.schedule() == null) {
-                judgement.tokensHold(peer, state);
+            if (plan.scenario() == null) {
+                meshOracle.tokensHold(peer, state);
             }
         }
         IndexOracle.check(peer);
@@ -594,10 +595,10 @@ public final class SimulationRun implements Cluster {
         }
         trace.add(peer.address(), commit.origin() == null ? "commit" : "unit", commit.id() + touched.toString());
         StoreId origin = commit.origin();
-        if (origin != null && plan.schedule() == null) {
-            judgement.supplied(peer.number(), commit.after(), origin);
+        if (origin != null && plan.scenario() == null) {
+            meshOracle.backfilled(peer.number(), commit.after(), origin);
             if (plan.isStormy()) {
-                judgement.tokenHolds(peer.number(), commit.after(), origin);
+                meshOracle.tokenHolds(peer.number(), commit.after(), origin);
             }
         }
         oracle.published(peer.number(), commit);
@@ -605,10 +606,10 @@ public final class SimulationRun implements Cluster {
             shop.oracle.published(peer.number(), commit);
         }
         if (!plan.isCrowd()) {
-            secrets.published(peer.number(), commit);
+            leakOracle.published(peer.number(), commit);
         }
-        secrets.check();
-        watching.forEach(observer -> observer.publishedBy(peer, commit));
+        leakOracle.check();
+        observerOracles.forEach(observer -> observer.publishedBy(peer, commit));
     }
 
     /** Returns whether the peer reports the subscription as complete to its application. */
@@ -626,7 +627,7 @@ public final class SimulationRun implements Cluster {
     @Override
     public void restrict(SimulatedPeer peer, SyncScopes scopes) {
         guarantees.restricted(peer.number(), scopes);
-        secrets.restricted(peer.number());
+        leakOracle.restricted(peer.number());
         SimulatedPeer.Process process = peer.process();
         if (process != null) {
             process.restrictTo(scopes);
@@ -736,7 +737,7 @@ public final class SimulationRun implements Cluster {
         if (roaming != null) {
             roaming.settle();
         }
-        turnover.calm(shop != null);
+        subscriptionChanges.calm(shop != null);
         if (fileFaults != null) {
             fileFaults.calm();
         }

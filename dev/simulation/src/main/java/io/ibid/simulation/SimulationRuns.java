@@ -62,7 +62,7 @@ public final class SimulationRuns {
                 seed,
                 Ablation.NONE,
                 Scenarios.crowd(random, peers),
-                stage -> Scenarios.floods(stage, course, peers, documents, progress)));
+                driver -> Scenarios.largeMeshUpdates(driver, course, peers, documents, progress)));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class SimulationRuns {
      * Computes a result for each number on all cores, and passes the results in order to the predicate until it returns
      * false.
      */
-    static <T> void inOrder(long first, long last, LongFunction<T> work, Predicate<T> goesOn) {
+    static <T> void inOrder(long first, long last, LongFunction<T> work, Predicate<T> continues) {
         int threads = Runtime.getRuntime().availableProcessors();
         ArrayDeque<Future<T>> running = new ArrayDeque<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
@@ -107,7 +107,7 @@ public final class SimulationRuns {
                     long seed = next++;
                     running.add(pool.submit(() -> work.apply(seed)));
                 }
-                more = goesOn.test(resultOf(running.remove()));
+                more = continues.test(resultOf(running.remove()));
             }
             running.forEach(future -> future.cancel(false));
         }

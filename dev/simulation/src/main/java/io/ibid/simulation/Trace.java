@@ -14,7 +14,7 @@ final class Trace {
             "# start: the commit it opens at, and what it subscribes to    commit: one of its own    unit: one that it got from a neighbour",
             "# (number, and the documents; - evicted)    failed: a write, and why    power cut, crash: of the process    disk: its next",
             "# write or sync fails    cut, cut to: nothing reaches the other (one way)    heal: again    half-open: one end of a link is gone",
-            "# reset: both are    jump: of its clock    subscribe, cancel, scope, index: what the application changes    calm: all is mended",
+            "# reset: both are    jump: of its clock    subscribe, cancel, scope, index: what the application changes    calm: all faults end",
             "# strike: what a storm does to a link or to one of its ends, and after which message");
 
     private static final int LINES_MAX = 120;

@@ -34,8 +34,11 @@ class AbsenceTest extends SessionFixture {
     void who_meets_the_server_within_its_month_loses_nothing_and_brings_nothing_back() {
         for (long seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            SimulationRun.Report report = SimulationRun.run(
-                    Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), stage -> Scenarios.seasons(stage, random)));
+            SimulationRun.Report report = SimulationRun.run(Scenarios.plan(
+                    seed,
+                    Ablation.NONE,
+                    Scenarios.serverAndTwoDevices(),
+                    driver -> Scenarios.weeksOfAbsence(driver, random)));
             assertThat(report.violation())
                     .as(report + "\n" + String.join("\n", report.trace()))
                     .isNull();

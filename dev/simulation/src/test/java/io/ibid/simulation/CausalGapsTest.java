@@ -6,7 +6,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Population.Spread;
 import io.ibid.simulation.population.Topology;
@@ -45,7 +45,7 @@ class CausalGapsTest extends SessionFixture {
     void a_question_that_a_relay_did_not_pass_on_is_counted_when_it_comes() {
         meet(ANSWERS);
         assertThat(Lab.knows(ben, "questions", "q")).isFalse();
-        assertThat(ClusterOracle.gaps(Lab.process(ben))).isZero();
+        assertThat(MeshOracle.gaps(Lab.process(ben))).isZero();
         Lab.process(ben).database().sync().connect(anna.address());
         lab.run(5_000);
         assertThat(Lab.knows(ben, "questions", "q")).isTrue();
@@ -61,14 +61,14 @@ class CausalGapsTest extends SessionFixture {
         lab.write(anna, t -> Lab.insert(t, "questions", "q2", "x", 1));
         lab.run(1_000);
         for (SimulatedPeer peer : List.of(anna, relay, ben)) {
-            assertThat(ClusterOracle.gaps(Lab.process(peer))).isZero();
+            assertThat(MeshOracle.gaps(Lab.process(peer))).isZero();
         }
     }
 
     /** With all that goes wrong in runs, but for clocks. */
     @Test
     @Tag("long")
-    void worlds_in_which_order_is_kept_everywhere_count_none() {
+    void runs_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
         int runs = 300;
         for (long seed = 0; seed < runs; seed++) {

@@ -3,7 +3,7 @@ package io.ibid.simulation;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 
 /** What the scenarios about documents that do not sync have in common. */
@@ -24,7 +24,7 @@ class DegradationFixture extends SessionFixture {
 
     /** The device's {@code synced_up_to_local_commit_id} for the server. */
     long synced() {
-        return ClusterOracle.acknowledged(Lab.process(device), server);
+        return MeshOracle.acknowledged(Lab.process(device), server);
     }
 
     /** Kills the device, and starts it with or without a link to the server. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class FreshStormsTest {
     @Test
-    void fresh_storms_with_tiny_thresholds_keep_every_promise() {
+    void fresh_storms_with_tiny_thresholds_keep_every_invariant() {
         long first = Long.getLong("ibid.firstStorm", new SplittableRandom().nextLong(1_000_000_000));
         long last = first + Long.getLong("ibid.storms", 5_000) - 1;
         System.out.println("fresh storms: ./ibid simulate --storm --thresholds tiny --seeds " + first + ".." + last);

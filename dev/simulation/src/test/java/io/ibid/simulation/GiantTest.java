@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.change.Change;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +101,6 @@ class GiantTest extends SessionFixture {
     }
 
     private long confirmed() {
-        return ClusterOracle.acknowledged(Lab.process(server), device);
+        return MeshOracle.acknowledged(Lab.process(server), device);
     }
 }

@@ -10,7 +10,7 @@ import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -195,9 +195,9 @@ class InterruptionTest extends SessionFixture {
 
         assertThat(Lab.knows(device, "cars", "c")).isTrue();
         assertThat(Lab.knows(device, "bikes", "new")).isFalse();
-        assertThat(ClusterOracle.acknowledged(Lab.process(server), device)).isLessThan(commit);
+        assertThat(MeshOracle.acknowledged(Lab.process(server), device)).isLessThan(commit);
         lab.run(10_000);
-        assertThat(ClusterOracle.acknowledged(Lab.process(server), device)).isEqualTo(Lab.head(server));
+        assertThat(MeshOracle.acknowledged(Lab.process(server), device)).isEqualTo(Lab.head(server));
     }
 
     @Test

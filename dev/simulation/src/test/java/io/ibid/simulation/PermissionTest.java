@@ -7,7 +7,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.scenario.Bias;
-import io.ibid.simulation.scenario.Stage;
+import io.ibid.simulation.scenario.ScenarioDriver;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,19 +34,19 @@ class PermissionTest {
     void an_eviction_is_not_told_to_who_may_not_know_of_the_document() {
         Lab lab = new Lab();
         SimulatedPeer server = lab.peer(true);
-        server.guard(SimulatedAuthority.allBut(Stage.key("secret")));
+        server.guard(SimulatedAuthority.allBut(ScenarioDriver.key("secret")));
         lab.start(server, List.of());
         lab.start(lab.peer(false), List.of(server));
         List<String> ids = List.of("t0-secret", "t0-open");
-        lab.write(server, t -> ids.forEach(id -> Lab.insert(t, Stage.COLLECTION, id)));
+        lab.write(server, t -> ids.forEach(id -> Lab.insert(t, ScenarioDriver.COLLECTION, id)));
         lab.run(1_000);
 
-        lab.write(server, t -> ids.forEach(id -> Lab.evict(t, Stage.COLLECTION, id)));
+        lab.write(server, t -> ids.forEach(id -> Lab.evict(t, ScenarioDriver.COLLECTION, id)));
         lab.run(1_000);
 
         assertThat(lab.sent)
                 .flatMap(Lab.Sent::messages)
                 .filteredOn(Message.Forget.class::isInstance)
-                .containsExactly(new Message.Forget(1, List.of(Stage.key("open"))));
+                .containsExactly(new Message.Forget(1, List.of(ScenarioDriver.key("open"))));
     }
 }

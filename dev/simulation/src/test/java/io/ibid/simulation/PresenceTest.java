@@ -339,7 +339,7 @@ class PresenceTest {
             case 0 -> lab.network.cut(peer.address(), other.address());
             case 1 -> lab.network.heal(peer.address(), other.address());
             case 2 -> lab.network.resetOne();
-            case 3 -> lab.network.forgetOne();
+            case 3 -> lab.network.leaveOneHalfOpen();
             case 4 -> peer.die(random.nextBoolean());
             case 5 -> peer.jumpClock(random.nextLong(-100_000, 100_000));
             default -> {

@@ -52,7 +52,7 @@ class ReadFailureTest extends SessionFixture {
             for (int i = 0; i < 20; i++) {
                 photos.add(fixture.photos.share(device, "photo-" + i, bytes(3_000 + i)));
                 fixture.lab.run(1 + i % 4);
-                files(server).begin(FileDisk.Trouble.READ_ERRORS);
+                files(server).begin(FileDisk.TransientFault.READ_ERRORS);
                 fixture.lab.run(1_000);
                 files(server).repair();
                 fixture.lab.run(15_000);
@@ -104,7 +104,7 @@ class ReadFailureTest extends SessionFixture {
 
             for (int i = 1; i <= 10; i++) {
                 Content photo = fixture.photos.share(device, "photo-" + i, bytes(2_000 + i));
-                files(device).begin(FileDisk.Trouble.READ_ERRORS);
+                files(device).begin(FileDisk.TransientFault.READ_ERRORS);
                 fixture.logIn(device, "user-" + i % 2, Permissions.ALL);
                 fixture.lab.run(5_000);
                 files(device).repair();

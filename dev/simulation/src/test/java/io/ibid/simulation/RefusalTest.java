@@ -118,7 +118,7 @@ class RefusalTest extends SessionFixture {
     }
 
     @Test
-    void partners_whose_clocks_are_more_than_five_minutes_apart_are_told_at_the_greeting() {
+    void peers_whose_clocks_are_more_than_five_minutes_apart_are_warned_at_the_handshake() {
         meetWithClockAhead(2 * HOUR_MS);
         assertThat(lastError(server, device)).contains("clock is 120 minutes ahead of the local clock");
         assertThat(lastError(device, server)).contains("clock is 120 minutes behind the local clock");

@@ -9,7 +9,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -112,7 +112,7 @@ class RestoreTest {
         PowerCutStorage backup = one.disk().copy(7);
         lab.write(other, t -> Lab.insert(t, "cars", "large", "photo", "x".repeat(100_000)));
         lab.run(10_000);
-        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+        assertThat(MeshOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
 
         one.die(true);
         one.restore(backup, true);
@@ -122,9 +122,9 @@ class RestoreTest {
         lab.run(1_000);
 
         assertThat(Lab.knows(one, "cars", "large")).isFalse();
-        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isZero();
+        assertThat(MeshOracle.acknowledged(Lab.process(other), one)).isZero();
         lab.run(20_000);
-        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+        assertThat(MeshOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
     }
 
     @Test

@@ -54,7 +54,7 @@ class RuleTest {
 
     /** What is never said was never tried. */
     @Test
-    void scenes_keep_every_promise_and_with_a_few_storms_hear_everything_that_peers_can_say() {
+    void scenarios_keep_every_invariant_and_with_a_few_storms_reach_every_kind_of_message() {
         TreeSet<String> said = new TreeSet<>();
         SimulationRuns.scenarios(1, report -> {
             assertThat(report.violation()).as(report.toString()).isNull();

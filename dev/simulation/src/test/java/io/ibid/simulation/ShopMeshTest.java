@@ -119,7 +119,7 @@ class ShopMeshTest {
     }
 
     @Test
-    void a_relay_that_announces_no_rights_is_judged_by_its_certificate() {
+    void a_relay_that_announces_no_rights_is_checked_by_its_certificate() {
         SimulatedPeer silent = device(of("south"));
         database(silent).presence().setLogin(new Login(Grant.UNRESTRICTED, List.of(SimulatedAuthority.KEY)));
         assertThat(isBypassed(silent)).isTrue();

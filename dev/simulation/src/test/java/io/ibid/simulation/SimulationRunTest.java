@@ -43,7 +43,7 @@ class SimulationRunTest {
 
     @Test
     @Tag("slow")
-    void twenty_runs_keep_every_promise_and_a_seed_is_one_run() {
+    void twenty_runs_keep_every_invariant_and_a_seed_is_one_run() {
         List<SimulationRun.Report> reports = run(0, 19);
         assertThat(reports).extracting(SimulationRun.Report::traceHash).doesNotHaveDuplicates();
         assertThat(run(0, 9)).isEqualTo(reports.subList(0, 10));
@@ -52,13 +52,13 @@ class SimulationRunTest {
     /** {@link SyncThresholdTest} has the storms. */
     @Test
     @Tag("slow")
-    void runs_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
+    void runs_with_tiny_thresholds_and_restored_folders_keep_every_invariant() {
         run(0, 9, RunOptions.USUAL.tiny());
     }
 
     @Test
     @Tag("slow")
-    void storms_that_damage_files_keep_every_promise_and_destroy_some_writes() {
+    void storms_that_damage_files_keep_every_invariant_and_destroy_some_writes() {
         RunOptions options = RunOptions.STORMY.tiny();
         long destroyedWrites = 0;
         for (long seed = 0; seed < 40 || (destroyedWrites == 0 && seed < 400); seed++) {
@@ -83,13 +83,13 @@ class SimulationRunTest {
     /** {@link RuleTest} runs the first forty. */
     @Test
     @Tag("slow")
-    void forty_storms_break_no_promise() {
+    void forty_storms_break_no_invariant() {
         run(41, 80, RunOptions.STORMY);
     }
 
     @Test
     @Tag("long")
-    void thousands_of_runs_keep_every_promise() {
+    void thousands_of_runs_keep_every_invariant() {
         run(20, Long.getLong("ibid.seeds", 5_200));
         run(10, 29, RunOptions.USUAL.tiny());
         run(0, 5_000, RunOptions.STORMY);

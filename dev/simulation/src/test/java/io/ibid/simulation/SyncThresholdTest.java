@@ -35,9 +35,9 @@ class SyncThresholdTest extends SessionFixture {
     private final Tuning production = Tuning.production().recordingTo(coverage);
 
     @Test
-    void both_sides_of_every_threshold_keep_every_promise() {
+    void both_sides_of_every_threshold_keep_every_invariant() {
         storms();
-        under(production, this::scenesOfOtherTests);
+        under(production, this::scenariosOfOtherTests);
         under(
                 production.with(SyncThreshold.RESUME_EVICTIONS, 10).with(SyncThreshold.QUEUED_EVICTIONS, 100),
                 this::tooManyEvictions);
@@ -114,7 +114,7 @@ class SyncThresholdTest extends SessionFixture {
         return SimulationRun.run(RunOptions.STORMY.tiny().plan(seed).with(tuning.recordingTo(coverage)));
     }
 
-    private void scenesOfOtherTests() {
+    private void scenariosOfOtherTests() {
         new LinkTest().a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once();
         new RestoreTest().a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more();
         new StagingTest().a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();

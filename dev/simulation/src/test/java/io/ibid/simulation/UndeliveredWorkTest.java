@@ -27,7 +27,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -96,7 +96,7 @@ class UndeliveredWorkTest {
 
     /** As the SDK's wait decides it. */
     private boolean isSynced(long commit) {
-        return ClusterOracle.acknowledged(Lab.process(till), server) >= commit
+        return MeshOracle.acknowledged(Lab.process(till), server) >= commit
                 && database().sync().status().isDelivered(commit);
     }
 
@@ -327,7 +327,7 @@ class UndeliveredWorkTest {
         database().sync().connect(server.address());
         lab.run(5_000);
 
-        assertThat(ClusterOracle.acknowledged(Lab.process(till), server)).isLessThan(deletion);
+        assertThat(MeshOracle.acknowledged(Lab.process(till), server)).isLessThan(deletion);
         assertThat(undelivered()).singleElement().asString().startsWith("a/2 deletion");
     }
 
@@ -771,7 +771,7 @@ class UndeliveredWorkTest {
 
         logInOffline("ann", Shops.of("a"));
         assertThat(text(till, "a/2")).isEqualTo(evicts ? "nothing" : "of ann");
-        assertThat(ClusterOracle.acknowledged(Lab.process(till), server)).isLessThan(ofAnn);
+        assertThat(MeshOracle.acknowledged(Lab.process(till), server)).isLessThan(ofAnn);
         sync();
 
         assertThat(text(server, "a/2")).isEqualTo("of ann");

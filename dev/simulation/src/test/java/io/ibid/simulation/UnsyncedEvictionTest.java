@@ -10,7 +10,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +81,7 @@ class UnsyncedEvictionTest extends SessionFixture {
         assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
         assertThat(lab.commits).noneMatch(commit -> commit.startsWith(device.address() + " unit"));
         assertThat(retained(device)).isZero();
-        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(MeshOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
     }
 
     @ParameterizedTest
@@ -175,7 +175,7 @@ class UnsyncedEvictionTest extends SessionFixture {
         goOnline();
         lab.write(device, t -> Lab.insert(t, "orders", "b", "status", "COMPLETE"));
         lab.run(5_000);
-        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(MeshOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
         lab.write(device, t -> Lab.evict(t, "orders", "b"));
         lab.run(5_000);
         assertThat(retained(device)).isOne();
@@ -272,7 +272,7 @@ class UnsyncedEvictionTest extends SessionFixture {
 
         assertThat(Lab.field(remote, "orders", "allowed", "status")).isEqualTo("COMPLETE");
         assertThat(retained(device)).isEqualTo(2);
-        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isZero();
+        assertThat(MeshOracle.acknowledged(Lab.process(device), remote)).isZero();
 
         lab.write(
                 device,
@@ -281,7 +281,7 @@ class UnsyncedEvictionTest extends SessionFixture {
         lab.run(5_000);
 
         assertThat(retained(device)).isZero();
-        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(MeshOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
     }
 
     @Test

@@ -1,15 +1,15 @@
 package io.ibid.simulation.contract;
 
-import static io.ibid.simulation.contract.StorageWords.bytes;
-import static io.ibid.simulation.contract.StorageWords.entries;
-import static io.ibid.simulation.contract.StorageWords.expect;
-import static io.ibid.simulation.contract.StorageWords.expectClosed;
-import static io.ibid.simulation.contract.StorageWords.expectThrown;
-import static io.ibid.simulation.contract.StorageWords.key;
-import static io.ibid.simulation.contract.StorageWords.put;
-import static io.ibid.simulation.contract.StorageWords.putAll;
-import static io.ibid.simulation.contract.StorageWords.remove;
-import static io.ibid.simulation.contract.StorageWords.text;
+import static io.ibid.simulation.contract.StorageAssertions.bytes;
+import static io.ibid.simulation.contract.StorageAssertions.entries;
+import static io.ibid.simulation.contract.StorageAssertions.expect;
+import static io.ibid.simulation.contract.StorageAssertions.expectClosed;
+import static io.ibid.simulation.contract.StorageAssertions.expectThrown;
+import static io.ibid.simulation.contract.StorageAssertions.key;
+import static io.ibid.simulation.contract.StorageAssertions.put;
+import static io.ibid.simulation.contract.StorageAssertions.putAll;
+import static io.ibid.simulation.contract.StorageAssertions.remove;
+import static io.ibid.simulation.contract.StorageAssertions.text;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;

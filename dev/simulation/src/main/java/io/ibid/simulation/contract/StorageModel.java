@@ -103,7 +103,7 @@ final class StorageModel {
     private void compare(Storage storage) {
         try (Snapshot snapshot = storage.snapshot()) {
             byte[] key = key();
-            StorageWords.expect(hex(model.get(key)), hex(snapshot.get(key)));
+            StorageAssertions.expect(hex(model.get(key)), hex(snapshot.get(key)));
             byte[] from = key();
             byte[] to = random.nextInt(3) == 0 ? null : key();
             boolean reverse = random.nextBoolean();
@@ -130,11 +130,11 @@ final class StorageModel {
     private static void expectSame(Iterator<Map.Entry<byte[], byte[]>> expected, Cursor actual) {
         while (expected.hasNext()) {
             Map.Entry<byte[], byte[]> entry = expected.next();
-            StorageWords.expect(true, actual.next());
-            StorageWords.expect(hex(entry.getKey()), hex(actual.key()));
-            StorageWords.expect(hex(entry.getValue()), hex(actual.value()));
+            StorageAssertions.expect(true, actual.next());
+            StorageAssertions.expect(hex(entry.getKey()), hex(actual.key()));
+            StorageAssertions.expect(hex(entry.getValue()), hex(actual.value()));
         }
-        StorageWords.expect(false, actual.next());
+        StorageAssertions.expect(false, actual.next());
     }
 
     private byte[] key() {

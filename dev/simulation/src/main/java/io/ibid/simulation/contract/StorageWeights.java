@@ -1,8 +1,8 @@
 package io.ibid.simulation.contract;
 
-import static io.ibid.simulation.contract.StorageWords.bytes;
-import static io.ibid.simulation.contract.StorageWords.expect;
-import static io.ibid.simulation.contract.StorageWords.key;
+import static io.ibid.simulation.contract.StorageAssertions.bytes;
+import static io.ibid.simulation.contract.StorageAssertions.expect;
+import static io.ibid.simulation.contract.StorageAssertions.key;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;

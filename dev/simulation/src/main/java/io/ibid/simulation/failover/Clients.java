@@ -38,7 +38,7 @@ public final class Clients {
     private static final List<String> COLLECTIONS = List.of(WRITES, TOTALS, DEVICE_WRITES);
     private static final Path COUNTER = Path.of("n");
 
-    private final Surroundings run;
+    private final FailoverContext run;
     private final List<SimulatedServer> servers;
     private final SortedSet<Integer> acknowledged = new TreeSet<>();
     /** The writes whose error guaranteed that they had no effect. */
@@ -52,7 +52,7 @@ public final class Clients {
 
     private @Nullable StoreId storeId;
 
-    public Clients(Surroundings run, List<SimulatedServer> servers) {
+    public Clients(FailoverContext run, List<SimulatedServer> servers) {
         this.run = run;
         this.servers = servers;
     }

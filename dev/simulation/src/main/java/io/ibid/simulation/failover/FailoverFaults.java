@@ -12,13 +12,13 @@ public final class FailoverFaults {
     /** Longer than the time after which a leader gives up its term. */
     private static final long LONG_US = 14_000_000;
 
-    private final Surroundings run;
+    private final FailoverContext run;
     private final SplittableRandom random;
     private final List<SimulatedServer> servers;
     private SimulatedServer assigned;
     private long endUs;
 
-    public FailoverFaults(Surroundings run, List<SimulatedServer> servers) {
+    public FailoverFaults(FailoverContext run, List<SimulatedServer> servers) {
         this.run = run;
         this.random = run.random();
         this.servers = servers;

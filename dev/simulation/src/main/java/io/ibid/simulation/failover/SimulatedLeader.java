@@ -40,7 +40,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
 
     private record Waiter(BooleanSupplier isDone, Consumer<@Nullable Throwable> done) {}
 
-    private final Surroundings run;
+    private final FailoverContext run;
     private final ServerProcess process;
     private final Term term;
     private final List<Waiter> waiters = new ArrayList<>();
@@ -53,7 +53,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
 
     private boolean isClosed;
 
-    SimulatedLeader(Surroundings run, ServerProcess process, Term term) {
+    SimulatedLeader(FailoverContext run, ServerProcess process, Term term) {
         this.run = run;
         this.process = process;
         this.term = term;
@@ -71,7 +71,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
                 this::work,
                 this::work,
                 fsyncs(),
-                run.network().links(Surroundings.ADDRESS, this),
+                run.network().links(FailoverContext.ADDRESS, this),
                 new SimulatedSignatures(PeerKey.of(key)),
                 new SimulatedBlobs(),
                 Store.cached(new BlockingStorage(), memory),
@@ -87,7 +87,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         }
         database.store().limitBatches(LOG_BATCH_BYTES.cap(run.batchBytes()));
         database.sync().start();
-        run.network().open(Surroundings.ADDRESS, this);
+        run.network().open(FailoverContext.ADDRESS, this);
     }
 
     Term term() {
@@ -160,7 +160,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
             Throwable failure = null;
             try {
                 job.run();
-            } catch (RuntimeException e) { // handed to whoever asked for the work, as a pool of threads would
+            } catch (RuntimeException e) { // passed to the caller, as a thread pool would
                 failure = e;
             }
             Throwable outcome = failure;

@@ -16,21 +16,21 @@ public final class SimulatedServer {
     private static final long FETCH_US = 2_000;
     private static final int FETCH_RECORDS_MAX = 20;
 
-    private final Surroundings run;
+    private final FailoverContext run;
     private final String name;
     private PowerCutStorage disk;
-    private @Nullable Life life;
+    private @Nullable Incarnation incarnation;
     private long deafUntilUs;
     private long muteUntilUs;
     private @Nullable IbidException refusal;
 
-    public SimulatedServer(Surroundings run, String name) {
+    public SimulatedServer(FailoverContext run, String name) {
         this.run = run;
         this.name = name;
         this.disk = new PowerCutStorage(run.random().nextLong());
         run.log().onAppend(() -> {
-            if (life != null) {
-                life.fetchSoon();
+            if (incarnation != null) {
+                incarnation.fetchSoon();
             }
         });
     }
@@ -53,17 +53,17 @@ public final class SimulatedServer {
     }
 
     public void start() {
-        if (life == null) {
+        if (incarnation == null) {
             refusal = null;
-            life = new Life();
-            life.tick();
+            incarnation = new Incarnation();
+            incarnation.tick();
         }
     }
 
     public void kill(boolean isPowerCut) {
-        if (life != null) {
-            life.process.kill();
-            life = null;
+        if (incarnation != null) {
+            incarnation.process.kill();
+            incarnation = null;
             disk = isPowerCut ? disk.cutPower() : disk.reopen();
         }
     }
@@ -74,8 +74,8 @@ public final class SimulatedServer {
     }
 
     public void pauseFor(long us) {
-        if (life != null) {
-            life.process.pauseFor(us);
+        if (incarnation != null) {
+            incarnation.process.pauseFor(us);
         }
     }
 
@@ -90,25 +90,25 @@ public final class SimulatedServer {
     }
 
     public void lead() {
-        if (life != null) {
-            life.protocol.lead();
+        if (incarnation != null) {
+            incarnation.protocol.lead();
         }
     }
 
     public void resign() {
-        if (life != null) {
-            life.protocol.resign();
+        if (incarnation != null) {
+            incarnation.protocol.resign();
         }
     }
 
     /** The open database, if the server runs and believes that it leads. */
     @Nullable
     SimulatedLeader leader() {
-        SimulatedLeader leader = life == null || !life.process.isRunning() ? null : life.leader;
+        SimulatedLeader leader = incarnation == null || !incarnation.process.isRunning() ? null : incarnation.leader;
         return leader != null && leader.isOpen() ? leader : null;
     }
 
-    private final class Life {
+    private final class Incarnation {
         private final ServerProcess process = new ServerProcess(run.time(), run.random());
         private final SimulatedProducer producer = new SimulatedProducer(
                 run.time(), run.log(), process, () -> run.time().nowUs() < muteUntilUs);
@@ -130,12 +130,12 @@ public final class SimulatedServer {
             }
         }
 
-        private boolean hearsLog() {
+        private boolean reachesLog() {
             return run.log().isUp() && run.time().nowUs() >= deafUntilUs;
         }
 
         private void askForEnd() {
-            if (hearsLog()) {
+            if (reachesLog()) {
                 protocol.logReaches(run.log().end());
             } else {
                 protocol.logIsUnreachable();
@@ -154,7 +154,7 @@ public final class SimulatedServer {
         private void fetch() {
             SimulatedLog log = run.log();
             isFetching = false;
-            if (!hearsLog()) {
+            if (!reachesLog()) {
                 return;
             }
             try {

@@ -1,9 +1,9 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.core.store.read.Published;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,37 +13,37 @@ public final class Faults {
     private static final long CUT_US_MAX = 20_000_000;
     private static final long DOWN_US_MAX = 3_000_000;
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final Traffic traffic;
     private final SplittableRandom random;
     private final List<SimulatedPeer> peers;
 
-    public Faults(Cluster cluster, Traffic traffic, SplittableRandom random) {
-        this.cluster = cluster;
+    public Faults(Simulation simulation, Traffic traffic, SplittableRandom random) {
+        this.simulation = simulation;
         this.traffic = traffic;
         this.random = random;
-        this.peers = cluster.peers();
+        this.peers = simulation.peers();
     }
 
     /** Injects one random fault. */
-    public void happen() {
+    public void injectOne() {
         SimulatedPeer peer = any();
         switch (random.nextInt(12)) {
             case 0, 1, 2 -> {
-                cluster.network().resetOne();
-                cluster.trace("network", "reset", "");
+                simulation.network().resetOne();
+                simulation.trace("network", "reset", "");
             }
             case 3 -> cut(peer, any(), true);
             case 4 -> cut(peer, any(), false);
             case 5 -> {
-                cluster.network().forgetOne();
-                cluster.trace("network", "half-open", "");
+                simulation.network().leaveOneHalfOpen();
+                simulation.trace("network", "half-open", "");
             }
             case 6 -> {
                 long jumpMs = random.nextLong(7_200_000) - 3_600_000;
                 peer.jumpClock(jumpMs);
-                cluster.timeJumped();
-                cluster.trace(peer.address(), "jump", jumpMs + " ms");
+                simulation.timeJumped();
+                simulation.trace(peer.address(), "jump", jumpMs + " ms");
             }
             case 7 -> {
                 PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
@@ -51,7 +51,7 @@ public final class Faults {
                 SimulatedPeer.Process process = peer.process();
                 if (process != null && peer.files() == null) {
                     peer.disk().inject(fault);
-                    cluster.trace(peer.address(), "disk", fault);
+                    simulation.trace(peer.address(), "disk", fault);
                     if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
                         dieSoon(peer);
                     } else {
@@ -71,14 +71,14 @@ public final class Faults {
         if (a == b) {
             return;
         }
-        cluster.trace(a.address(), bothWays ? "cut" : "cut to", b.address());
-        cluster.network().cut(a.address(), b.address());
+        simulation.trace(a.address(), bothWays ? "cut" : "cut to", b.address());
+        simulation.network().cut(a.address(), b.address());
         if (bothWays) {
-            cluster.network().cut(b.address(), a.address());
+            simulation.network().cut(b.address(), a.address());
         }
-        cluster.time().after(random.nextLong(100_000, CUT_US_MAX), () -> {
-            cluster.trace(a.address(), "heal", b.address());
-            cluster.network().heal(a.address(), b.address());
+        simulation.time().after(random.nextLong(100_000, CUT_US_MAX), () -> {
+            simulation.trace(a.address(), "heal", b.address());
+            simulation.network().heal(a.address(), b.address());
         });
     }
 
@@ -98,9 +98,9 @@ public final class Faults {
      */
     private void repairSoon(SimulatedPeer peer) {
         PowerCutStorage disk = peer.disk();
-        cluster.time().after(random.nextLong(2_000_000), () -> {
+        simulation.time().after(random.nextLong(2_000_000), () -> {
             if (peer.disk() == disk && !disk.hasFailedBatch()) {
-                cluster.trace(peer.address(), "disk", "repaired");
+                simulation.trace(peer.address(), "disk", "repaired");
                 disk.repair();
             }
         });
@@ -109,7 +109,7 @@ public final class Faults {
     /** Restarts the process after a delay, as an operator would after a disk failure. */
     private void dieSoon(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
-        cluster.time().after(random.nextLong(2_000_000), () -> {
+        simulation.time().after(random.nextLong(2_000_000), () -> {
             if (peer.process() == process) {
                 die(peer);
             }
@@ -124,11 +124,11 @@ public final class Faults {
 
     void die(SimulatedPeer peer, boolean isPowerCut) {
         if (peer.process() != null) {
-            cluster.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
+            simulation.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
             peer.die(isPowerCut);
-            cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
+            simulation.time().after(random.nextLong(DOWN_US_MAX), () -> {
                 if (peer.process() == null) {
-                    cluster.start(peer);
+                    simulation.start(peer);
                 }
             });
         }

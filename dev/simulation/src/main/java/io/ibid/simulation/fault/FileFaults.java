@@ -1,9 +1,9 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
  * files. As in a storm, each seed omits some kinds of faults. One thread.
  */
 public final class FileFaults {
-    private static final long TROUBLE_US_MAX = 3_000_000;
+    private static final long FAULT_US_MAX = 3_000_000;
     private static final int SKIPPED_OPERATIONS_MAX = 12;
 
     private enum Kind {
@@ -26,7 +26,7 @@ public final class FileFaults {
         DAMAGE
     }
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final Faults faults;
     private final IntPredicate isServer;
     private final SplittableRandom random;
@@ -35,8 +35,8 @@ public final class FileFaults {
     /**
      * @param isServer tests a peer's number. A server's files are not damaged, because a server waits for its operator
      */
-    public FileFaults(Cluster cluster, Faults faults, IntPredicate isServer, SplittableRandom random) {
-        this.cluster = cluster;
+    public FileFaults(Simulation simulation, Faults faults, IntPredicate isServer, SplittableRandom random) {
+        this.simulation = simulation;
         this.faults = faults;
         this.isServer = isServer;
         this.random = random;
@@ -47,34 +47,34 @@ public final class FileFaults {
     }
 
     /** Injects one random fault, if the peer runs on files. */
-    public void happen(SimulatedPeer peer) {
+    public void injectOne(SimulatedPeer peer) {
         FileDisk disk = peer.files();
         if (disk == null) {
             return;
         }
         switch (kinds.get(random.nextInt(kinds.size()))) {
-            case READ_ERRORS -> trouble(peer, disk, FileDisk.Trouble.READ_ERRORS);
-            case WRITE_ERRORS -> trouble(peer, disk, FileDisk.Trouble.WRITE_ERRORS);
-            case FULL -> trouble(peer, disk, FileDisk.Trouble.FULL);
+            case READ_ERRORS -> begin(peer, disk, FileDisk.TransientFault.READ_ERRORS);
+            case WRITE_ERRORS -> begin(peer, disk, FileDisk.TransientFault.WRITE_ERRORS);
+            case FULL -> begin(peer, disk, FileDisk.TransientFault.FULL);
             case TEARING_POWER_CUT -> cutPowerSoon(peer, disk);
             case DAMAGE -> damage(peer, disk);
         }
     }
 
-    private void trouble(SimulatedPeer peer, FileDisk disk, FileDisk.Trouble trouble) {
-        cluster.trace(peer.address(), "disk", trouble);
-        disk.begin(trouble);
-        peer.blobs().begin(trouble);
-        cluster.time().after(random.nextLong(TROUBLE_US_MAX), () -> repair(peer));
+    private void begin(SimulatedPeer peer, FileDisk disk, FileDisk.TransientFault fault) {
+        simulation.trace(peer.address(), "disk", fault);
+        disk.begin(fault);
+        peer.blobs().begin(fault);
+        simulation.time().after(random.nextLong(FAULT_US_MAX), () -> repair(peer));
         if (random.nextInt(3) == 0) {
-            faults.die(peer); // so that it opens in this trouble
+            faults.die(peer); // so that it opens during this fault
         }
     }
 
     private void repair(SimulatedPeer peer) {
         FileDisk disk = peer.files();
         if (disk != null) {
-            cluster.trace(peer.address(), "disk", "repaired");
+            simulation.trace(peer.address(), "disk", "repaired");
             disk.repair();
             peer.blobs().repair();
         }
@@ -86,8 +86,8 @@ public final class FileFaults {
      */
     private void cutPowerSoon(SimulatedPeer peer, FileDisk disk) {
         disk.cutPowerAtOperation(random.nextInt(SKIPPED_OPERATIONS_MAX), () -> {
-            cluster.trace(peer.address(), "disk", "loses power");
-            cluster.time().after(0, () -> {
+            simulation.trace(peer.address(), "disk", "loses power");
+            simulation.time().after(0, () -> {
                 if (peer.files() == disk) {
                     faults.die(peer, true);
                 }
@@ -101,11 +101,11 @@ public final class FileFaults {
         }
         String attachment = random.nextInt(4) == 0 ? peer.blobs().damage() : null;
         if (attachment != null) {
-            cluster.trace(peer.address(), "damage", "in the attachment " + attachment);
+            simulation.trace(peer.address(), "damage", "in the attachment " + attachment);
             return;
         }
         FileDisk.Damage damage = FileDisk.Damage.values()[random.nextInt(FileDisk.Damage.values().length)];
-        cluster.trace(peer.address(), "damage", damage + " in " + disk.damage(damage));
+        simulation.trace(peer.address(), "damage", damage + " in " + disk.damage(damage));
         switch (random.nextInt(3)) {
             case 0 -> faults.die(peer);
             case 1 -> readAll(peer);
@@ -119,13 +119,13 @@ public final class FileFaults {
         FileDisk disk = peer.files();
         IbidException failure = disk == null || peer.process() == null ? null : disk.readAll();
         if (failure != null) {
-            cluster.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
+            simulation.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
         }
     }
 
     /** Ends the faults. A damaged peer is stopped, because only an opening reads the journal and the manifest. */
     public void calm() {
-        for (SimulatedPeer peer : cluster.peers()) {
+        for (SimulatedPeer peer : simulation.peers()) {
             repair(peer);
             FileDisk disk = peer.files();
             if (disk != null && disk.isDamaged()) {
@@ -136,6 +136,6 @@ public final class FileFaults {
 
     /** Makes each running peer read all its data, so that it finds any remaining damage. */
     public void readAll() {
-        cluster.peers().forEach(this::readAll);
+        simulation.peers().forEach(this::readAll);
     }
 }

@@ -1,9 +1,9 @@
 package io.ibid.simulation.fault;
 
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -14,14 +14,14 @@ import java.util.TreeMap;
 public final class Restores {
     private static final long DOWN_US_MAX = 1_000_000;
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final TreeMap<Integer, Backup> backupByPeer = new TreeMap<>();
 
     private record Backup(Disk disk, SimulatedBlobs files) {}
 
-    public Restores(Cluster cluster, SplittableRandom random) {
-        this.cluster = cluster;
+    public Restores(Simulation simulation, SplittableRandom random) {
+        this.simulation = simulation;
         this.random = random;
     }
 
@@ -32,7 +32,7 @@ public final class Restores {
         }
         Backup backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
         if (backup == null) {
-            cluster.trace(peer.address(), "backup", "");
+            simulation.trace(peer.address(), "backup", "");
             backupByPeer.put(
                     peer.number(),
                     new Backup(
@@ -40,13 +40,13 @@ public final class Restores {
             return;
         }
         boolean isNoticed = random.nextInt(3) == 0;
-        cluster.trace(peer.address(), "restore", isNoticed ? "" : "without a sign");
+        simulation.trace(peer.address(), "restore", isNoticed ? "" : "without a sign");
         peer.die(false);
         peer.restore(backup.disk.copy(random.nextLong()), backup.files.copy(), isNoticed);
-        cluster.restored(peer);
-        cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
+        simulation.restored(peer);
+        simulation.time().after(random.nextLong(DOWN_US_MAX), () -> {
             if (peer.process() == null) {
-                cluster.start(peer);
+                simulation.start(peer);
             }
         });
     }

@@ -3,8 +3,8 @@ package io.ibid.simulation.fault;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.RadioScheduler;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.network.Air;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,21 +17,21 @@ public final class Roaming {
     private static final double RANGE_METRES = Air.Physics.BLUETOOTH_LE.rangeMetres();
     private static final String LAN = "lan";
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final List<SimulatedPeer> devices;
     private final SplittableRandom random;
     private final double spacingMetres;
     private final boolean hasLan;
 
-    public Roaming(Cluster cluster, List<SimulatedPeer> devices, SplittableRandom random) {
-        this.cluster = cluster;
+    public Roaming(Simulation simulation, List<SimulatedPeer> devices, SplittableRandom random) {
+        this.simulation = simulation;
         this.devices = devices;
         this.random = random;
         this.spacingMetres = random.nextDouble(1, RANGE_METRES);
         this.hasLan = random.nextBoolean();
         Air.Physics physics = new Air.Physics(
                 RANGE_METRES, random.nextDouble(0.2), random.nextInt(4, 8), Air.Physics.BLUETOOTH_LE.bytesPerSecond());
-        Air air = new Air(cluster.time(), cluster.network(), physics, random.split());
+        Air air = new Air(simulation.time(), simulation.network(), physics, random.split());
         devices.forEach(device -> device.addRadio(air, anyPlace()));
     }
 
@@ -40,17 +40,17 @@ public final class Roaming {
     }
 
     /** Makes one random device move, switch its adapter off, or change its LAN. */
-    public void happen() {
+    public void injectOne() {
         if (devices.isEmpty()) {
             return;
         }
         SimulatedPeer device = devices.get(random.nextInt(devices.size()));
         switch (random.nextInt(hasLan ? 8 : 6)) {
             case 0 -> {
-                cluster.trace(device.address(), "radio", "off");
+                simulation.trace(device.address(), "radio", "off");
                 device.antenna().setPowered(false);
-                cluster.step(random.nextLong(10_000_000), () -> {
-                    cluster.trace(device.address(), "radio", "on");
+                simulation.step(random.nextLong(10_000_000), () -> {
+                    simulation.trace(device.address(), "radio", "on");
                     device.antenna().setPowered(true);
                 });
             }
@@ -61,7 +61,7 @@ public final class Roaming {
             case 7 -> setLan(device, List.of());
             default -> {
                 double place = anyPlace();
-                cluster.trace(device.address(), "walk", "to " + Math.round(place) + " m");
+                simulation.trace(device.address(), "walk", "to " + Math.round(place) + " m");
                 device.antenna().walkTo(place, random.nextDouble(0.5, 5));
             }
         }
@@ -70,7 +70,7 @@ public final class Roaming {
     private void setLan(SimulatedPeer device, List<SimulatedPeer> discovered) {
         SimulatedPeer.Process process = device.process();
         if (process != null) {
-            cluster.trace(
+            simulation.trace(
                     device.address(),
                     LAN,
                     discovered.stream().map(SimulatedPeer::address).toList());

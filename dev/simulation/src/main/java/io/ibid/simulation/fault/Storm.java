@@ -1,9 +1,9 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.core.sync.wire.Message;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.workload.ShopDay;
 import io.ibid.simulation.workload.SubscriptionChanges;
@@ -26,53 +26,53 @@ import org.jspecify.annotations.Nullable;
 public final class Storm {
     private static final long SHOP_LINK_US_MAX = 10_000_000;
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final Machine machine;
     private final Faults faults;
-    private final SubscriptionChanges turnover;
+    private final SubscriptionChanges subscriptionChanges;
     private final @Nullable ShopDay shop;
     private final SplittableRandom random;
-    private final List<Blow> blows;
+    private final List<Fault> kinds;
     private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
 
     /** Faults cause messages, which cause further faults, so their number must be bounded. */
-    private int blowsLeft;
+    private int faultsLeft;
 
-    private enum Blow {
+    private enum Fault {
         RESET,
         HALF_OPEN,
         DEATH,
         WRITE,
-        WISH,
+        SUBSCRIPTION,
         SCOPE,
         SHOP
     }
 
     public Storm(
-            Cluster cluster,
+            Simulation simulation,
             Machine machine,
             Faults faults,
-            SubscriptionChanges turnover,
+            SubscriptionChanges subscriptionChanges,
             @Nullable ShopDay shop,
             SplittableRandom random) {
         this.shop = shop;
-        this.cluster = cluster;
+        this.simulation = simulation;
         this.machine = machine;
         this.faults = faults;
-        this.turnover = turnover;
+        this.subscriptionChanges = subscriptionChanges;
         this.random = random;
-        this.blows = Arrays.stream(Blow.values())
-                .filter(blow -> blow != Blow.SHOP || shop != null)
-                .filter(blow -> blow == Blow.RESET || random.nextInt(blow == Blow.SCOPE ? 4 : 2) == 0)
+        this.kinds = Arrays.stream(Fault.values())
+                .filter(fault -> fault != Fault.SHOP || shop != null)
+                .filter(fault -> fault == Fault.RESET || random.nextInt(fault == Fault.SCOPE ? 4 : 2) == 0)
                 .toList();
-        this.blowsLeft = random.nextInt(20, 200);
+        this.faultsLeft = random.nextInt(20, 200);
     }
 
     /** In a shop, schedules the end of a new connection within a few seconds. */
     public void connected(Connection connection) {
         if (shop != null) {
-            Runnable end = random.nextInt(8) == 0 ? connection::forget : connection::reset;
-            cluster.step(random.nextLong(SHOP_LINK_US_MAX), end);
+            Runnable end = random.nextInt(8) == 0 ? connection::leaveHalfOpen : connection::reset;
+            simulation.step(random.nextLong(SHOP_LINK_US_MAX), end);
         }
     }
 
@@ -80,11 +80,11 @@ public final class Storm {
      * May schedule a fault for this message. The fault never occurs at once, because the sender is in the middle of a
      * task.
      */
-    public void heard(Connection connection, Message message) {
-        if (blowsLeft > 0 && random.nextDouble() < risk(message)) {
-            blowsLeft--;
+    public void onMessage(Connection connection, Message message) {
+        if (faultsLeft > 0 && random.nextDouble() < risk(message)) {
+            faultsLeft--;
             long withinUs = machine.latencyUsMax() + machine.workUsMax() + machine.syncUsMax();
-            cluster.step(random.nextLong(withinUs) >> random.nextInt(6), () -> strike(connection, message));
+            simulation.step(random.nextLong(withinUs) >> random.nextInt(6), () -> strike(connection, message));
         }
     }
 
@@ -100,19 +100,19 @@ public final class Storm {
     }
 
     private void strike(Connection connection, Message message) {
-        SimulatedPeer peer = cluster.peer(random.nextBoolean() ? connection.from() : connection.to());
-        Blow blow = blows.get(random.nextInt(blows.size()));
-        cluster.trace(
+        SimulatedPeer peer = simulation.peer(random.nextBoolean() ? connection.from() : connection.to());
+        Fault fault = kinds.get(random.nextInt(kinds.size()));
+        simulation.trace(
                 "storm",
                 "strike",
-                blow + " after " + message.label() + " of " + connection.from() + " to " + connection.to());
-        switch (blow) {
+                fault + " after " + message.label() + " of " + connection.from() + " to " + connection.to());
+        switch (fault) {
             case RESET -> connection.reset();
-            case HALF_OPEN -> connection.forget();
+            case HALF_OPEN -> connection.leaveHalfOpen();
             case DEATH -> faults.die(peer);
-            case WRITE -> cluster.write(peer);
-            case WISH -> turnover.changeSubscription(peer);
-            case SCOPE -> turnover.changeScope(peer);
+            case WRITE -> simulation.write(peer);
+            case SUBSCRIPTION -> subscriptionChanges.changeSubscription(peer);
+            case SCOPE -> subscriptionChanges.changeScope(peer);
             case SHOP -> Objects.requireNonNull(shop).act(peer);
         }
     }

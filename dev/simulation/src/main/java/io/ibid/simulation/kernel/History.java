@@ -42,9 +42,9 @@ final class History {
 
     final List<String> violations = new ArrayList<>();
     final Oracle oracle = new Oracle(events);
-    final Map<VersionVector, Same.State> stateByVector = new HashMap<>();
+    final Map<VersionVector, Equality.State> stateByVector = new HashMap<>();
     long now = 1_000;
-    int refusals;
+    int rejections;
 
     /** Whether the history uses only a few fields, so that events conflict more often. */
     private boolean narrow;
@@ -104,19 +104,19 @@ final class History {
 
     void check(Replica replica) {
         Document document = replica.document;
-        Same.State state = Same.State.of(document);
-        Same.State other = stateByVector.putIfAbsent(document.vv(), state);
+        Equality.State state = Equality.State.of(document);
+        Equality.State other = stateByVector.putIfAbsent(document.vv(), state);
         if (other != null && !other.equals(state)) {
             violation("equal vectors, different states: " + other + " and " + state);
         }
-        Shown shown = replica.shown();
-        Shown right = oracle.shownTo(replica.known);
+        DocumentView shown = replica.shown();
+        DocumentView right = oracle.viewOf(replica.known);
         if (!shown.equals(right)) {
             violation("shows " + shown + ", should show " + right);
         }
         for (boolean hide : new boolean[] {false, true}) {
             if (document.visible(hide) != shown.visible(hide)) {
-                violation("visible says something else than reading");
+                violation("Document.visible disagrees with Document.reading");
             }
         }
         for (int i = 0; i < document.slots().size(); i++) {
@@ -142,7 +142,7 @@ final class History {
         }
         Replica first = replicas.get(0);
         for (Replica replica : replicas) {
-            if (!Same.state(replica.document, first.document)
+            if (!Equality.state(replica.document, first.document)
                     || !replica.shown().equals(first.shown())) {
                 violation("replicas do not converge");
             }

@@ -37,7 +37,7 @@ final class Oracle {
     private record Variant(Dot dot, Value value) {}
 
     private final List<Event> events;
-    private final Map<BitSet, Shown> answers = new HashMap<>();
+    private final Map<BitSet, DocumentView> views = new HashMap<>();
 
     int counterReads;
     int anomalies;
@@ -46,16 +46,16 @@ final class Oracle {
         this.events = events;
     }
 
-    Shown shownTo(BitSet known) {
-        Shown answer = answers.get(known);
-        if (answer == null) {
-            answer = compute(known);
-            answers.put((BitSet) known.clone(), answer);
+    DocumentView viewOf(BitSet known) {
+        DocumentView view = views.get(known);
+        if (view == null) {
+            view = compute(known);
+            views.put((BitSet) known.clone(), view);
         }
-        return answer;
+        return view;
     }
 
-    private Shown compute(BitSet known) {
+    private DocumentView compute(BitSet known) {
         List<Event> heard = known.stream().mapToObj(events::get).toList();
         SortedMap<SlotKey, List<Event>> writers = new TreeMap<>();
         for (Event event : heard) {
@@ -73,7 +73,7 @@ final class Oracle {
             }
         });
         boolean exists = live.remove(SlotKey.EXIST) != null;
-        Shown shown = new Shown(exists, new TreeMap<>(), new TreeMap<>());
+        DocumentView shown = new DocumentView(exists, new TreeMap<>(), new TreeMap<>());
         addFields(Path.ROOT, live, shown);
         return shown;
     }
@@ -162,7 +162,7 @@ final class Oracle {
     }
 
     /** Adds the fields below the path, and returns their greatest dot. */
-    private static @Nullable Dot addFields(Path path, SortedMap<SlotKey, Variant> live, Shown shown) {
+    private static @Nullable Dot addFields(Path path, SortedMap<SlotKey, Variant> live, DocumentView shown) {
         SortedSet<String> names = new TreeSet<>(io.ibid.core.value.ValueOrder.KEYS);
         for (SlotKey key : live.keySet()) {
             if (key.path().depth() > path.depth() && key.path().startsWith(path)) {
@@ -199,7 +199,7 @@ final class Oracle {
         return greatest;
     }
 
-    private static Value.Struct struct(Path path, Shown shown) {
+    private static Value.Struct struct(Path path, DocumentView shown) {
         Value.Struct.Builder struct = Value.Struct.builder();
         shown.types().forEach((child, type) -> {
             if (child.depth() == path.depth() + 1 && child.startsWith(path)) {

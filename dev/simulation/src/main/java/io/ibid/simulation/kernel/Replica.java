@@ -63,8 +63,8 @@ final class Replica {
         this.clock = new HybridClock(history.now, 0, HybridClock.HARD_BOUND_MS);
     }
 
-    Shown shown() {
-        return Shown.of(document.reading());
+    DocumentView shown() {
+        return DocumentView.of(document.reading());
     }
 
     boolean visible() {
@@ -194,7 +194,7 @@ final class Replica {
         Document alone = new Document();
         Edit edit = alone.edit(new Dot(1, author.name()));
         writes.forEach(write -> write(write, edit, new Event(0, edit.dot(), new BitSet())));
-        if (!shown().document().equals(Shown.of(alone.reading()).document())) {
+        if (!shown().document().equals(DocumentView.of(alone.reading()).document())) {
             history.violation("an insert where nothing was shown reads back " + shown().document());
         }
     }
@@ -238,7 +238,7 @@ final class Replica {
             history.violation("a local change does not fit its own base");
         }
         before.merge(history.throughCodec(delta), commit);
-        if (!Same.everything(before, document)) {
+        if (!Equality.everything(before, document)) {
             history.violation("a change makes " + before + " of what was edited to " + document);
         }
         history.check(this);
@@ -288,21 +288,23 @@ final class Replica {
         }
         offers.add(other.document.extract(Known.NOTHING));
         List<Document> results = new ArrayList<>();
-        boolean news = false;
+        boolean isChanged = false;
         for (Delta offer : offers) {
             if (document.applicable(offer)) {
                 Document result = document.copy();
                 MergeOutcome outcome = result.merge(history.throughCodec(offer), commit + 1);
-                news |= outcome.changed();
+                isChanged |= outcome.changed();
                 results.add(result);
                 checkOutcome(other, result, outcome);
             }
         }
-        Same.State state = Same.State.of(results.getFirst());
-        if (results.stream().skip(1).anyMatch(result -> !Same.State.of(result).equals(state))) {
+        Equality.State state = Equality.State.of(results.getFirst());
+        if (results.stream()
+                .skip(1)
+                .anyMatch(result -> !Equality.State.of(result).equals(state))) {
             history.violation("deltas by vector, by commit and complete disagree");
         }
-        commit += news ? 1 : 0;
+        commit += isChanged ? 1 : 0;
         document = results.get(history.random.nextInt(results.size()));
         known.or(other.known);
         tokens.put(other.number, other.commit);
@@ -312,15 +314,15 @@ final class Replica {
     private void checkOutcome(Replica other, Document result, MergeOutcome outcome) {
         BitSet mine = (BitSet) known.clone();
         mine.andNot(other.known);
-        BitSet his = (BitSet) other.known.clone();
-        his.andNot(known);
-        if (outcome.changed() == his.isEmpty() || outcome.receiverKnewMore() == mine.isEmpty()) {
+        BitSet theirs = (BitSet) other.known.clone();
+        theirs.andNot(known);
+        if (outcome.changed() == theirs.isEmpty() || outcome.receiverKnewMore() == mine.isEmpty()) {
             history.violation("a merge is wrong about who knew more: " + outcome);
         }
         if (outcome.equivocations() > 0) {
             history.violation("one dot names two cells");
         }
-        if (his.isEmpty() && !Same.everything(result, document)) {
+        if (theirs.isEmpty() && !Equality.everything(result, document)) {
             history.violation("nothing new, but the document changed");
         }
     }
@@ -331,7 +333,7 @@ final class Replica {
      */
     void receive(History.Packet packet) {
         if (!document.applicable(packet.delta())) {
-            history.refusals++;
+            history.rejections++;
             pull(packet.sender());
             return;
         }

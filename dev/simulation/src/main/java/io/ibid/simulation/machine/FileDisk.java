@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileDisk implements Disk {
     /** A transient fault. It lasts until {@link #repair}, also across restarts, and destroys nothing. */
-    public enum Trouble {
+    public enum TransientFault {
         /** Some reads fail. */
         READ_ERRORS,
         /** Some writes, fsyncs and deletions fail. */
@@ -57,11 +57,11 @@ public final class FileDisk implements Disk {
     private final Random random;
     private final Inspection inspection;
     private final SimulatedFolder folder;
-    private @Nullable Trouble trouble;
+    private @Nullable TransientFault fault;
     private long capacityBytes = Long.MAX_VALUE;
     private @Nullable PowerCut powerCut;
     private @Nullable Storage storage;
-    private boolean wasTroubled;
+    private boolean hadTransientFault;
     private boolean wasEverFullOrSalvaged;
     /** Whether a bit was ever flipped or the power cut, which may have torn a sector. */
     private boolean mayBeDamaged;
@@ -98,7 +98,7 @@ public final class FileDisk implements Disk {
         if (inspection.isActive()) {
             return false;
         }
-        if (trouble == Trouble.READ_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
+        if (fault == TransientFault.READ_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
             throw new IOException("input/output error while reading");
         }
         return true;
@@ -112,7 +112,7 @@ public final class FileDisk implements Disk {
         if (hasLostPower()) {
             throw new IOException("the power is off");
         }
-        if (trouble == Trouble.WRITE_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
+        if (fault == TransientFault.WRITE_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
             throw new IOException("input/output error while writing");
         }
         return true;
@@ -207,19 +207,21 @@ public final class FileDisk implements Disk {
     // ---- faults
 
     /** Starts a transient fault, which replaces the current one. */
-    public void begin(Trouble next) {
-        wasEverFullOrSalvaged |= next == Trouble.FULL;
-        setTrouble(next, next == Trouble.FULL ? folder.usedBytes() + random.nextInt(FREE_BYTES_MAX) : Long.MAX_VALUE);
+    public void begin(TransientFault next) {
+        wasEverFullOrSalvaged |= next == TransientFault.FULL;
+        setFault(
+                next,
+                next == TransientFault.FULL ? folder.usedBytes() + random.nextInt(FREE_BYTES_MAX) : Long.MAX_VALUE);
     }
 
     /** Ends the transient fault, and cancels a power cut that has not happened yet. Damage stays. */
     public void repair() {
-        setTrouble(null, Long.MAX_VALUE);
+        setFault(null, Long.MAX_VALUE);
         powerCut = hasLostPower() ? powerCut : null;
     }
 
-    private void setTrouble(@Nullable Trouble next, long capacity) {
-        trouble = next;
+    private void setFault(@Nullable TransientFault next, long capacity) {
+        fault = next;
         capacityBytes = capacity;
         folder.setCapacity(capacity);
     }
@@ -227,8 +229,8 @@ public final class FileDisk implements Disk {
     /**
      * Returns whether the last process ended during a transient fault or lost power, which excuses its failure to open.
      */
-    public boolean wasTroubled() {
-        return wasTroubled;
+    public boolean hadTransientFault() {
+        return hadTransientFault;
     }
 
     /**
@@ -307,11 +309,11 @@ public final class FileDisk implements Disk {
     private FileDisk next(SimulatedFolder files) {
         SimulatedFolder left = powerCut == null ? null : powerCut.left;
         FileDisk next = new FileDisk(random, inspection, left == null ? files : left);
-        next.setTrouble(trouble, capacityBytes);
+        next.setFault(fault, capacityBytes);
         next.mayBeDamaged = mayBeDamaged || left != null;
         next.destruction = destruction;
         next.wasEverFullOrSalvaged = wasEverFullOrSalvaged;
-        next.wasTroubled = trouble != null || left != null;
+        next.hadTransientFault = fault != null || left != null;
         return next;
     }
 

@@ -182,7 +182,7 @@ public final class PowerCutStorage implements Storage, Disk {
     public synchronized void write(Batch batch) {
         checkPower();
         checkWritable();
-        checkPromises(batch);
+        checkPreconditions(batch);
         if (armed == Fault.DISK_FULL) {
             throw fail("the disk is full");
         }
@@ -209,7 +209,7 @@ public final class PowerCutStorage implements Storage, Disk {
      * @throws AssertionError if a {@link Batch.RemoveOnce} names a key that violates its precondition, in this batch or
      *     an earlier one
      */
-    private void checkPromises(Batch batch) {
+    private void checkPreconditions(Batch batch) {
         Map<ByteBuffer, Boolean> presentByKey = new HashMap<>();
         try (Snapshot before = head.snapshot()) {
             for (Batch.Operation operation : batch.operations()) {
@@ -289,7 +289,7 @@ public final class PowerCutStorage implements Storage, Disk {
     private void checkWritable() {
         if (refusal != null) {
             throw new IbidException(
-                    ErrorCode.STORE_BACKEND, "the simulated disk takes no writes, because one failed: " + refusal);
+                    ErrorCode.STORE_BACKEND, "the simulated disk accepts no writes, because one failed: " + refusal);
         }
     }
 }

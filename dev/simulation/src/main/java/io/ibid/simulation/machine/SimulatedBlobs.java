@@ -29,7 +29,7 @@ public final class SimulatedBlobs implements Blobs {
     private final SortedSet<String> everDamaged = new TreeSet<>();
     private final Random random = new Random(1);
     private boolean full;
-    private FileDisk.@Nullable Trouble trouble;
+    private FileDisk.@Nullable TransientFault fault;
     private final SortedSet<String> remote = new TreeSet<>();
     private final List<Runnable> heldTransfers = new ArrayList<>();
     private boolean isSilent;
@@ -44,13 +44,13 @@ public final class SimulatedBlobs implements Blobs {
      * Starts a transient fault, which replaces the current one. As on a {@link FileDisk}, some calls then fail, or all
      * that need space.
      */
-    public void begin(FileDisk.Trouble next) {
-        trouble = next;
-        full = next == FileDisk.Trouble.FULL;
+    public void begin(FileDisk.TransientFault next) {
+        fault = next;
+        full = next == FileDisk.TransientFault.FULL;
     }
 
     public void repair() {
-        trouble = null;
+        fault = null;
         full = false;
     }
 
@@ -76,8 +76,8 @@ public final class SimulatedBlobs implements Blobs {
         return finished.get(name);
     }
 
-    private void failSometimes(FileDisk.Trouble cause) {
-        if (trouble == cause && random.nextInt(FileDisk.FAILING_ONE_IN) == 0) {
+    private void failSometimes(FileDisk.TransientFault cause) {
+        if (fault == cause && random.nextInt(FileDisk.FAILING_ONE_IN) == 0) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Input/output error");
         }
     }
@@ -141,7 +141,7 @@ public final class SimulatedBlobs implements Blobs {
     }
 
     private void beforeWrite() {
-        failSometimes(FileDisk.Trouble.WRITE_ERRORS);
+        failSometimes(FileDisk.TransientFault.WRITE_ERRORS);
         if (full) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "No space left on device");
         }
@@ -196,7 +196,7 @@ public final class SimulatedBlobs implements Blobs {
     }
 
     private int copy(byte[] bytes, long offset, byte[] into, int at, int length) {
-        failSometimes(FileDisk.Trouble.READ_ERRORS);
+        failSometimes(FileDisk.TransientFault.READ_ERRORS);
         int count = (int) Math.clamp(bytes.length - offset, 0L, (long) length);
         System.arraycopy(bytes, (int) Math.min(offset, bytes.length), into, at, count);
         return count;

@@ -613,7 +613,7 @@ public final class SimulatedPeer {
             Throwable failure = null;
             try {
                 work.run();
-            } catch (RuntimeException e) { // handed to whoever asked for the work, as a pool of threads would
+            } catch (RuntimeException e) { // passed to the caller, as a thread pool would
                 failure = e;
             }
             Throwable told = failure;

@@ -144,7 +144,7 @@ public final class Antenna {
             return !equals(other) && isOn() && other.isOn() && distanceTo(other.antenna()) <= 1;
         }
 
-        private boolean hasRoom() {
+        private boolean hasCapacity() {
             return air.links.stream().filter(link -> link.endsAt(this)).count() < air.physics.linksMax();
         }
 
@@ -191,7 +191,7 @@ public final class Antenna {
                     .orElse(null);
             if (target == null) {
                 air.time.after(DIAL_TIMEOUT_US - CONNECT_US, () -> fail(dialler, "the device does not answer"));
-            } else if (!hasRoom() || !target.hasRoom() || air.loses()) {
+            } else if (!hasCapacity() || !target.hasCapacity() || air.loses()) {
                 fail(dialler, "the channel did not open");
             } else {
                 RadioLink link = new RadioLink(air, this, target, () -> fail(dialler, "the handshake was cut off"));

@@ -66,7 +66,7 @@ public final class SimulatedNetwork {
         void reset();
 
         /** Closes this end without notifying the other, which leaves a half-open connection. */
-        void forget();
+        void leaveHalfOpen();
     }
 
     /** A process that can be dialled. */
@@ -180,8 +180,8 @@ public final class SimulatedNetwork {
         End near = new End(from, to, true, radio.dialler.process, null, radio);
         End far = new End(to, from, false, radio.listener.process, null, radio);
         radio.whenLost(() -> {
-            near.forget();
-            far.forget();
+            near.leaveHalfOpen();
+            far.leaveHalfOpen();
         });
         join(near, far, dialler);
     }
@@ -243,21 +243,21 @@ public final class SimulatedNetwork {
     }
 
     /** Closes one end of a random connection without notifying the other end. */
-    public void forgetOne() {
+    public void leaveOneHalfOpen() {
         if (!ends.isEmpty()) {
-            ends.get(random.nextInt(ends.size())).forget();
+            ends.get(random.nextInt(ends.size())).leaveHalfOpen();
         }
     }
 
     /**
      * Ends the connections of a process that has died.
      *
-     * @param isTold whether the other ends are notified, as when only the process has died and not the device
+     * @param notifiesPeers whether the other ends are notified, as when only the process has died and not the device
      */
-    public void died(String address, boolean isTold) {
+    public void died(String address, boolean notifiesPeers) {
         for (End end : List.copyOf(ends)) {
             if (end.local.equals(address)) {
-                if (isTold) {
+                if (notifiesPeers) {
                     end.reset();
                 } else {
                     end.end("power cut");
@@ -436,7 +436,7 @@ public final class SimulatedNetwork {
         }
 
         @Override
-        public void forget() {
+        public void leaveHalfOpen() {
             end("connection lost");
         }
 

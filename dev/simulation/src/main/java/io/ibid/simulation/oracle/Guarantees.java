@@ -47,7 +47,7 @@ public final class Guarantees {
     /** By peer: its users so far. The last one is the current user. */
     private final Map<Integer, List<User>> users = new TreeMap<>();
 
-    private boolean hasGoneBack;
+    private boolean hasLostVersion;
     private final TreeSet<DocumentKey> untraced = new TreeSet<>();
     private final TreeSet<DocumentKey> deleted = new TreeSet<>();
     private final TreeSet<DocumentKey> outlived = new TreeSet<>();
@@ -55,11 +55,11 @@ public final class Guarantees {
     private final Restrictions restrictions;
     private final TreeMap<SimulatedQuery, QueryKey> keys = new TreeMap<>();
 
-    private final TreeSet<String> blind = new TreeSet<>();
+    private final TreeSet<String> blindWrites = new TreeSet<>();
     /** By peer: the documents of which it has lost a version with a restore. */
     private final Map<Integer, Set<DocumentKey>> rolledBack = new TreeMap<>();
 
-    private boolean isTimeKept = true;
+    private boolean areClocksSteady = true;
     private final TreeSet<String> completed = new TreeSet<>();
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
@@ -67,7 +67,7 @@ public final class Guarantees {
     /** The peers for which some sender has completed the initial subscriptions. */
     private final BitSet settled = new BitSet();
 
-    private final BitSet hasty = new BitSet();
+    private final BitSet subscribedEarly = new BitSet();
     private final TreeSet<SimulatedQuery> overtaken = new TreeSet<>();
 
     public Guarantees(Population population) {
@@ -84,10 +84,10 @@ public final class Guarantees {
      * Declares that the run uses progressive initial sync. Causal order is then guaranteed only for the subscriptions
      * that a peer reports as complete.
      *
-     * @param saysIt whether a peer currently reports a subscription as complete
+     * @param isReportedComplete whether a peer currently reports a subscription as complete
      */
-    public void believe(BiPredicate<Integer, SimulatedQuery> saysIt) {
-        isComplete = saysIt;
+    public void trustCompleteness(BiPredicate<Integer, SimulatedQuery> isReportedComplete) {
+        isComplete = isReportedComplete;
     }
 
     // ---- actions of the run
@@ -107,15 +107,15 @@ public final class Guarantees {
     public void added(int peer, SimulatedQuery query) {
         subscribed.get(peer).add(query);
         if (!settled.get(peer)) {
-            hasty.set(peer);
+            subscribedEarly.set(peer);
         }
     }
 
     /** Records that the peer has complete or partial backfills of some subscriptions from one sender. */
-    void supplied(int peer, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
+    void backfilled(int peer, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
-        } else if (hasty.get(peer)) {
+        } else if (subscribedEarly.get(peer)) {
             always.get(peer).stream()
                     .filter(query -> !complete.contains(query) && !inPart.contains(query))
                     .forEach(overtaken::add);
@@ -170,8 +170,8 @@ public final class Guarantees {
     }
 
     /** Records that some peer has lost a version, by an eviction, a restore or damage. */
-    void wentBack() {
-        hasGoneBack = true;
+    void versionLost() {
+        hasLostVersion = true;
     }
 
     /**
@@ -180,7 +180,7 @@ public final class Guarantees {
      */
     void written(int peer, DocumentKey key, @Nullable Record before, Delta delta) {
         if (before == null || !isSelected(always.get(peer), before)) {
-            blind.add(peer + " " + key);
+            blindWrites.add(peer + " " + key);
         }
         Dot kind = SimulatedQuery.kindOf(delta.slots());
         if (kind != null && (before == null || !before.vv().covers(kind))) {
@@ -240,7 +240,7 @@ public final class Guarantees {
 
     /** Records that a clock has jumped. Timestamps then no longer follow the order of the writes. */
     public void timeJumped() {
-        isTimeKept = false;
+        areClocksSteady = false;
     }
 
     /** Whether causal order is guaranteed for all documents at all peers. */
@@ -248,8 +248,8 @@ public final class Guarantees {
         boolean isEqual = always.stream()
                 .allMatch(queries ->
                         queries.equals(always.getFirst()) && queries.stream().allMatch(SimulatedQuery::isWhole));
-        return isTimeKept
-                && !hasGoneBack
+        return areClocksSteady
+                && !hasLostVersion
                 && locked.isEmpty()
                 && outlived.isEmpty()
                 && restrictions.isEmpty()
@@ -334,7 +334,7 @@ public final class Guarantees {
      * @param kind the {@code kind} field of the sender's version
      * @param own the receiver's version
      */
-    boolean isPromised(
+    boolean isGuaranteed(
             int sender,
             int receiver,
             long commit,
@@ -359,7 +359,7 @@ public final class Guarantees {
      */
     private boolean isKnownToSender(int receiver, Record own) {
         String held = receiver + " " + own.key();
-        return !blind.contains(held)
+        return !blindWrites.contains(held)
                 && !ownKinds.contains(
                         held + " " + SimulatedQuery.kindOf(own.document().slots()));
     }

@@ -44,7 +44,7 @@ public final class MessageLog {
     private @Nullable String accusation;
 
     /** Returns a reader for the frames of one end of a connection, which passes their messages to the consumer. */
-    public Consumer<byte[]> reader(Consumer<Message> heard) {
+    public Consumer<byte[]> reader(Consumer<Message> onMessage) {
         FrameReader reader = new FrameReader();
         return frame -> {
             if (frame[0] == SESSION_CHANNEL) {
@@ -54,7 +54,7 @@ public final class MessageLog {
                     if (message instanceof Message.Fault fault && fault.code().isViolation()) {
                         accusation = fault.text();
                     }
-                    heard.accept(message);
+                    onMessage.accept(message);
                 }
             }
         };

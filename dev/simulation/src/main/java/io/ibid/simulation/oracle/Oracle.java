@@ -61,7 +61,7 @@ public final class Oracle {
     private final int watchedOneIn;
     private final List<Written> written = new ArrayList<>();
     private final TreeMap<DocumentKey, List<Written>> byDocument = new TreeMap<>();
-    private final TreeMap<Integer, Shown> shownByPeer = new TreeMap<>();
+    private final TreeMap<Integer, PeerView> shownByPeer = new TreeMap<>();
     private final TreeMap<String, String> stateByVector = new TreeMap<>();
     /** The merge of all writes to each document. */
     private final TreeMap<DocumentKey, Document> truth = new TreeMap<>();
@@ -120,8 +120,8 @@ public final class Oracle {
         peerByStore.values().removeIf(owner -> owner == peer);
     }
 
-    private Shown shown(int peer) {
-        return shownByPeer.computeIfAbsent(peer, number -> new Shown());
+    private PeerView shown(int peer) {
+        return shownByPeer.computeIfAbsent(peer, number -> new PeerView());
     }
 
     public int transactions() {
@@ -202,7 +202,7 @@ public final class Oracle {
         }
         Written transaction = new Written(written.size(), peer, change.hlc(), dots, deleted, pastOf(shown(peer), head));
         written.add(transaction);
-        shown(peer).lastDecided = new Shown.Decision(transaction, head.commitId() + 1);
+        shown(peer).lastDecided = new PeerView.Decision(transaction, head.commitId() + 1);
         dots.keySet()
                 .forEach(key -> byDocument.getOrDefault(key, new ArrayList<>()).add(transaction));
         return transaction;
@@ -213,7 +213,7 @@ public final class Oracle {
      * one is decided.
      */
     public void retractIfRejected(int peer, Head head) {
-        Shown.Decision last = shown(peer).lastDecided;
+        PeerView.Decision last = shown(peer).lastDecided;
         shown(peer).lastDecided = null;
         if (last == null
                 || lost.get(last.transaction().id())
@@ -270,7 +270,7 @@ public final class Oracle {
      * Returns the causal past of a new transaction: the published changes, the unpublished ones at the peer's head, and
      * all their dependencies.
      */
-    private SortedMap<DocumentKey, VersionVector> pastOf(Shown shown, Head head) {
+    private SortedMap<DocumentKey, VersionVector> pastOf(PeerView shown, Head head) {
         TreeMap<DocumentKey, VersionVector> past = new TreeMap<>(shown.need);
         BitSet visible = (BitSet) shown.seen.clone();
         byDocument.forEach((key, transactions) -> {
@@ -289,7 +289,7 @@ public final class Oracle {
     /** Checks a published commit, whose state readers see from now on. */
     public void published(int peer, Commit commit) {
         Published state = commit.after();
-        Shown shown = shown(peer);
+        PeerView shown = shown(peer);
         guarantees.restrictions().reached(peer, commit.id());
         shown.noteChain(state);
         List<Written> fresh = new ArrayList<>();
@@ -302,7 +302,7 @@ public final class Oracle {
             if (touch.evicted() || shown.evicted.containsKey(touch.key()) || guarantees.mayHide(peer, touch.key())) {
                 loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
             }
-            shown.note(touch.key(), commit.id(), Shown.Version.of(record));
+            shown.note(touch.key(), commit.id(), PeerView.Version.of(record));
             evictedWrites.shown(peer, touch.key(), vv);
             if (record != null) {
                 shares.count("I1", true);
@@ -329,15 +329,15 @@ public final class Oracle {
         check(peer, shown, state, fresh);
     }
 
-    private void loseUnlessKept(Shown shown, DocumentKey key, VersionVector had, VersionVector has) {
+    private void loseUnlessKept(PeerView shown, DocumentKey key, VersionVector had, VersionVector has) {
         if (!had.isAtMost(has)) {
             shown.gaps.lose(key, had);
             everLost.add(key);
-            guarantees.wentBack();
+            guarantees.versionLost();
         }
     }
 
-    private static void closeGapIfBack(Shown shown, DocumentKey key, long commit) {
+    private static void closeGapIfBack(PeerView shown, DocumentKey key, long commit) {
         shown.gaps.closeIfBack(key, shown.latest(key), shown.needs(key), commit);
     }
 
@@ -347,7 +347,7 @@ public final class Oracle {
      * run may have been passed on.
      */
     private void inheritGaps(int peer, Published state, StoreId sender) {
-        Shown shown = shown(peer);
+        PeerView shown = shown(peer);
         Token stored = state.token(sender);
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
         Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
@@ -368,7 +368,7 @@ public final class Oracle {
         });
     }
 
-    private static void inheritGaps(Shown shown, Collection<DocumentKey> keys) {
+    private static void inheritGaps(PeerView shown, Collection<DocumentKey> keys) {
         for (DocumentKey key : keys) {
             if (!shown.needs(key).isAtMost(shown.latest(key))) {
                 shown.gaps.inherit(key);
@@ -389,7 +389,7 @@ public final class Oracle {
                         || (record != null && guarantees.isInOrderWhileSelected(peer, record)));
     }
 
-    private void see(Shown shown, Written transaction, DocumentKey key, VersionVector vv, List<Written> fresh) {
+    private void see(PeerView shown, Written transaction, DocumentKey key, VersionVector vv, List<Written> fresh) {
         if (!shown.seen.get(transaction.id()) && vv.covers(transaction.dot(key))) {
             shown.seen.set(transaction.id());
             transaction.joinTo(shown.need);
@@ -397,7 +397,7 @@ public final class Oracle {
         }
     }
 
-    private void check(int peer, Shown shown, Published state, List<Written> fresh) {
+    private void check(int peer, PeerView shown, Published state, List<Written> fresh) {
         for (Written transaction : fresh) {
             transaction.dots().forEach((key, dot) -> {
                 if (!vv(state, key).covers(dot) && isInOrder(peer, key, null)) {
@@ -414,8 +414,8 @@ public final class Oracle {
             if (!vector.isAtMost(has) && isInOrder(peer, key, record)) {
                 throw new Violation(
                         "I2",
-                        "peer " + peer + " at commit " + state.commitId() + " lacks of " + name(key)
-                                + " what something it shows depends on: has " + has + ", needs " + vector);
+                        "peer " + peer + " at commit " + state.commitId() + " lacks events of " + name(key)
+                                + " on which a visible change depends: has " + has + ", needs " + vector);
             }
         });
     }
@@ -437,7 +437,7 @@ public final class Oracle {
      * Checks a database that has opened again. It must still have everything that it has shown, sent or acknowledged.
      */
     public void reopened(int peer, Published state) {
-        Shown shown = shown(peer);
+        PeerView shown = shown(peer);
         for (DocumentKey key : shown.history.keySet()) {
             if (guarantees.mayHide(peer, key)) {
                 shown.evicted.merge(key, shown.latest(key), VersionVector::join);
@@ -461,7 +461,7 @@ public final class Oracle {
             // Damage may also have destroyed a part of a commit that no reader has seen.
             inheritGaps(shown, shown.mayLack);
             everLost.addAll(shown.mayLack);
-            guarantees.wentBack();
+            guarantees.versionLost();
             shown.mayLack.clear();
         }
         state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
@@ -482,7 +482,7 @@ public final class Oracle {
      * that it comes back.
      */
     public void damaged(int peer, Published state, Predicate<DocumentKey> isDestroyed, boolean isRestored) {
-        Shown shown = shown(peer);
+        PeerView shown = shown(peer);
         destroyedWrites.readLosses(peer, state);
         if (!peerByStore.containsKey(state.storeId())) {
             forgetStoresOf(peer);
@@ -566,13 +566,13 @@ public final class Oracle {
             if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
                 rolledBack.set(transaction.id());
                 transactionByTick.remove(peer + " " + transaction.time());
-                guarantees.wentBack();
+                guarantees.versionLost();
             }
         }
     }
 
     private List<Written> seeAll(int peer, Published state) {
-        Shown shown = shown(peer);
+        PeerView shown = shown(peer);
         guarantees.restrictions().opened(peer, state.commitId());
         shown.noteChain(state);
         shown.history
@@ -584,7 +584,7 @@ public final class Oracle {
         keys.addAll(shown.history.keySet());
         for (DocumentKey key : keys) {
             VersionVector vv = vv(state, key);
-            shown.note(key, state.commitId(), Shown.Version.of(state.record(key)));
+            shown.note(key, state.commitId(), PeerView.Version.of(state.record(key)));
             evictedWrites.shown(peer, key, vv);
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 see(shown, transaction, key, vv, fresh);
@@ -612,7 +612,7 @@ public final class Oracle {
     }
 
     /** Checks that the receiver durably has every guaranteed version that the sender had shown at this commit. */
-    void has(
+    void requireReceived(
             String invariant,
             int receiver,
             Published state,
@@ -624,14 +624,15 @@ public final class Oracle {
         List<DocumentKey> evictedSince = invariant.equals("I9") && guarantees.hasLogins()
                 ? shown(sender).gaps.openSince(commit)
                 : List.of();
-        BiPredicate<DocumentKey, Shown.Version> promised = (key, had) -> {
+        BiPredicate<DocumentKey, PeerView.Version> guaranteed = (key, had) -> {
             Record own = Guarantees.selectsByKind(queries, key.collection()) ? state.record(key) : null;
             return Guarantees.isWanted(queries, key, had.kind(), own)
                     && shares.count(
                             invariant,
                             !shown(receiver).gaps.isLost(key)
                                     && !evictedSince.contains(key)
-                                    && guarantees.isPromised(sender, receiver, commit, queries, key, had.kind(), own));
+                                    && guarantees.isGuaranteed(
+                                            sender, receiver, commit, queries, key, had.kind(), own));
         };
         requireKept(
                 invariant,
@@ -639,7 +640,7 @@ public final class Oracle {
                 state,
                 shown(sender),
                 commit,
-                promised,
+                guaranteed,
                 "what peer " + sender + " had at commit " + commit);
     }
 
@@ -647,12 +648,12 @@ public final class Oracle {
             String invariant,
             int peer,
             Published state,
-            Shown shown,
+            PeerView shown,
             long commit,
-            BiPredicate<DocumentKey, Shown.Version> concerned,
+            BiPredicate<DocumentKey, PeerView.Version> concerned,
             String what) {
         shown.history.keySet().forEach(key -> {
-            Shown.Version version = shown.at(key, commit);
+            PeerView.Version version = shown.at(key, commit);
             VersionVector had = version.vv();
             if (had.size() > 0 && concerned.test(key, version) && !had.isAtMost(vv(state, key))) {
                 throw new Violation(
@@ -679,7 +680,7 @@ public final class Oracle {
      * Checks I4 between two neighbours: the receiver must have the sender's version, or a later one, of each document
      * that it is guaranteed.
      */
-    void caughtUp(int sender, Published has, int receiver, Published gets) {
+    void requireCaughtUp(int sender, Published has, int receiver, Published gets) {
         try (ChangeScan scan = has.changes(null, 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());
@@ -699,7 +700,7 @@ public final class Oracle {
      * Checks I5: the peer's documents must equal the merge of all writes and deletions, including purged ones. This
      * holds only in runs where no peer loses power, and none is away for longer than servers keep tombstones.
      */
-    void isTrue(int peer, Published state) {
+    void requireMergeOfAllWrites(int peer, Published state) {
         truth.forEach((key, document) -> {
             Record record = state.record(key);
             String shown = record == null ? "" : liveState(record.document());
@@ -735,7 +736,7 @@ public final class Oracle {
         if (owner == null) {
             return List.of();
         }
-        Shown has = shown(owner);
+        PeerView has = shown(owner);
         long position = position(state, sender);
         return has.history.keySet().stream()
                 .filter(key -> has.at(key, position).vv().equals(has.latest(key)))

@@ -74,7 +74,7 @@ public final class ShopOracle {
         private @Nullable VersionVector deleted;
 
         /** The blob that the write has attached, for as long as the device must deliver it. */
-        private @Nullable AttachmentId content;
+        private @Nullable AttachmentId blob;
 
         Write(Written transaction, DocumentKey key, long commit, User user) {
             this.transaction = transaction;
@@ -159,7 +159,7 @@ public final class ShopOracle {
                 User present = guarantees.user(peer);
                 write.wasPermitted |=
                         present.name().equals(user.name()) && present.rights().mayWrite(write.key);
-                write.content = contentIn(changed.delta().slots(), write.dot());
+                write.blob = blobIn(changed.delta().slots(), write.dot());
                 writes.add(write);
                 VersionVector deleted = changed.delta().vv();
                 if (transaction.deleted().contains(write.key)
@@ -199,7 +199,7 @@ public final class ShopOracle {
         restored.set(peer);
         writes.stream()
                 .filter(write -> peer == SERVER || peer == write.device())
-                .forEach(write -> write.content = null);
+                .forEach(write -> write.blob = null);
     }
 
     /**
@@ -216,31 +216,31 @@ public final class ShopOracle {
                 write.isAuthorLost = true;
                 write.wasPermitted = true;
             }
-            if (write.content != null && destruction.covers(write.content)) {
-                write.content = null;
+            if (write.blob != null && destruction.covers(write.blob)) {
+                write.blob = null;
             }
         }
     }
 
     /** Exempts each blob whose file is damaged, once its device lists it. */
-    private void excuseListedContents(SimulatedPeer peer, Database database, Published state) {
+    private void excuseListedBlobs(SimulatedPeer peer, Database database, Published state) {
         for (Write write : writes) {
-            AttachmentId content = write.content;
+            AttachmentId blob = write.blob;
             if (write.device() == peer.number()
-                    && content != null
-                    && peer.blobs().wasDamaged(content.toString())
-                    && isListedAsDamaged(database, state, content)) {
-                write.content = null;
+                    && blob != null
+                    && peer.blobs().wasDamaged(blob.toString())
+                    && isListedAsDamaged(database, state, blob)) {
+                write.blob = null;
             }
         }
     }
 
-    private static boolean isListedAsDamaged(Database database, Published state, AttachmentId content) {
+    private static boolean isListedAsDamaged(Database database, Published state, AttachmentId blob) {
         return database.losses().rows().stream()
-                        .anyMatch(row -> row.get("attachment_id").equals(Value.of(content.toString())))
+                        .anyMatch(row -> row.get("attachment_id").equals(Value.of(blob.toString())))
                 || database.sync().status().undelivered().list(state).stream()
                         .anyMatch(work ->
-                                content.equals(work.content()) && work.reason().equals(Undelivered.CONTENT_DAMAGED));
+                                blob.equals(work.content()) && work.reason().equals(Undelivered.CONTENT_DAMAGED));
     }
 
     public void published(int peer, Commit commit) {
@@ -267,8 +267,8 @@ public final class ShopOracle {
                                 "I18",
                                 "peer " + peer + " shows " + write + ", which that user never had the right to make");
                     }
-                } else if (write.content != null && contentIn(record.document().slots(), write.dot()) == null) {
-                    write.content = null; // the device has seen the token overwritten or deleted
+                } else if (write.blob != null && blobIn(record.document().slots(), write.dot()) == null) {
+                    write.blob = null; // the device has seen the token overwritten or deleted
                 }
             }
         }
@@ -288,7 +288,7 @@ public final class ShopOracle {
         return cells;
     }
 
-    private static @Nullable AttachmentId contentIn(Slots slots, Dot dot) {
+    private static @Nullable AttachmentId blobIn(Slots slots, Dot dot) {
         for (Cell cell : cells(slots, dot)) {
             if (cell instanceof Cell.Attachment(var token)) {
                 return AttachmentToken.idOf(token);
@@ -305,7 +305,7 @@ public final class ShopOracle {
             SimulatedPeer.Process process = peer.process();
             if (process != null && process.hasAppliedLogin()) {
                 try (Published state = process.database().published()) {
-                    excuseListedContents(peer, process.database(), state);
+                    excuseListedBlobs(peer, process.database(), state);
                     requireSyncedAtServer(peer, process);
                     requireHidden(peer.number(), state);
                 }
@@ -315,8 +315,8 @@ public final class ShopOracle {
 
     private void requireSyncedAtServer(SimulatedPeer peer, SimulatedPeer.Process process) {
         int device = peer.number();
-        long synced = ClusterOracle.acknowledged(process, peers.get(SERVER));
-        boolean coversContents = peer.release.isAtLeast(Release.V0_3_0)
+        long synced = MeshOracle.acknowledged(process, peers.get(SERVER));
+        boolean coversBlobs = peer.release.isAtLeast(Release.V0_3_0)
                 && peers.get(SERVER).release.isAtLeast(Release.V0_3_0);
         for (Write write : writes) {
             if (write.device() == device
@@ -326,9 +326,9 @@ public final class ShopOracle {
                 if (!hasReached(SERVER, write)) {
                     throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
                 }
-                if (coversContents
+                if (coversBlobs
                         && peers.get(SERVER).process() != null
-                        && lacksContent(write)
+                        && lacksBlob(write)
                         && process.database().sync().status().isDelivered(write.commit)) {
                     throw new Violation("I17", write + " counts as delivered, but the server lacks its content");
                 }
@@ -432,27 +432,27 @@ public final class ShopOracle {
                 if (!hasReached(SERVER, write)) {
                     return new Violation("I16", "the server never got " + write);
                 }
-                if (lacksContent(write)) {
+                if (lacksBlob(write)) {
                     return new Violation(
-                            "I16", "the server has the token of " + write + ", but not the content " + write.content);
+                            "I16", "the server has the token of " + write + ", but not the content " + write.blob);
                 }
             }
         }
         return null;
     }
 
-    private boolean lacksContent(Write write) {
-        return write.content != null && lacksContent(write, write.content);
+    private boolean lacksBlob(Write write) {
+        return write.blob != null && lacksBlob(write, write.blob);
     }
 
-    private boolean lacksContent(Write write, AttachmentId content) {
+    private boolean lacksBlob(Write write, AttachmentId blob) {
         SimulatedPeer server = peers.get(SERVER);
         try (Published state = published(server);
                 Snapshot disk = server.anyDisk().snapshot()) {
             Record record = state.record(write.key);
             return record != null
-                    && content.equals(contentIn(record.document().slots(), write.dot()))
-                    && !BlobTable.isWhole(disk, content);
+                    && blob.equals(blobIn(record.document().slots(), write.dot()))
+                    && !BlobTable.isWhole(disk, blob);
         }
     }
 
@@ -463,7 +463,7 @@ public final class ShopOracle {
                     || writes.stream()
                             .anyMatch(write -> write.device() == device.number()
                                     && write.user.equals(user)
-                                    && (!hasReached(SERVER, write) || lacksContent(write) || isSilentlyLost(write)));
+                                    && (!hasReached(SERVER, write) || lacksBlob(write) || isSilentlyLost(write)));
         }
     }
 
@@ -497,7 +497,7 @@ public final class ShopOracle {
         for (Write write : writes) {
             if (!oracle.isLost(write.transaction)
                     && oracle.shares().count("I16", isOwed(write))
-                    && (!hasReached(SERVER, write) || lacksContent(write))) {
+                    && (!hasReached(SERVER, write) || lacksBlob(write))) {
                 throw new Violation("I16", "the server lacks " + write + ", or its content");
             }
         }
@@ -517,8 +517,8 @@ public final class ShopOracle {
      */
     public @Nullable Violation blobMissingAfterRestore() {
         for (Write write : writes) {
-            AttachmentId content = restored.get(SERVER) && isOwed(write) ? intactBlobOnDevice(write) : null;
-            if (content != null && lacksContent(write, content)) {
+            AttachmentId blob = restored.get(SERVER) && isOwed(write) ? intactBlobOnDevice(write) : null;
+            if (blob != null && lacksBlob(write, blob)) {
                 return new Violation(
                         "I21", "the restored server lacks the attachment of " + write + ", which that peer still has");
             }
@@ -531,12 +531,11 @@ public final class ShopOracle {
         try (Published state = published(device);
                 Snapshot disk = device.anyDisk().snapshot()) {
             Record record = state.record(write.key);
-            AttachmentId content =
-                    record == null ? null : contentIn(record.document().slots(), write.dot());
-            return content != null
-                            && BlobTable.isWhole(disk, content)
-                            && !device.blobs().wasDamaged(content.toString())
-                    ? content
+            AttachmentId blob = record == null ? null : blobIn(record.document().slots(), write.dot());
+            return blob != null
+                            && BlobTable.isWhole(disk, blob)
+                            && !device.blobs().wasDamaged(blob.toString())
+                    ? blob
                     : null;
         }
     }

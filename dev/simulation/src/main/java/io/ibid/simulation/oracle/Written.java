@@ -68,6 +68,6 @@ record Written(
         if (isInitial) {
             return null;
         }
-        throw new Violation("I7", "a local write whose dot was known before");
+        throw new Violation("I7", "a local write has reused a known dot");
     }
 }

@@ -26,9 +26,10 @@ final class BackfillScenarios {
             Ablation.DIRTYCUT));
 
     private static final String OTHER = "b";
-    private static final SimulatedQuery ALL = SimulatedQuery.whole(Stage.COLLECTION);
+    private static final SimulatedQuery ALL = SimulatedQuery.whole(ScenarioDriver.COLLECTION);
     private static final SimulatedQuery ALL_OTHERS = SimulatedQuery.whole(OTHER);
-    private static final SimulatedQuery SOME = new SimulatedQuery(Stage.COLLECTION, 1, SimulatedQuery.Form.MUTABLE);
+    private static final SimulatedQuery SOME =
+            new SimulatedQuery(ScenarioDriver.COLLECTION, 1, SimulatedQuery.Form.MUTABLE);
     private static final int LONG = 400;
 
     private BackfillScenarios() {}
@@ -75,52 +76,52 @@ final class BackfillScenarios {
     /**
      * The sender has skipped a document that a scope withheld, and the scope opens while the backfill is interrupted.
      */
-    static void closedWhileBroken(Stage stage) {
-        stage.start(0);
-        stage.fill(0, OTHER, 1, 10);
-        stage.fill(0, Stage.COLLECTION, 300, LONG);
-        stage.scope(0, OTHER, SyncScope.BIG_PEER_ONLY);
-        stage.start(1);
-        stage.run(300);
-        stage.runUpTo(400);
-        stage.resetLink();
-        stage.scope(0, OTHER, SyncScope.ALL_PEERS);
+    static void closedWhileBroken(ScenarioDriver driver) {
+        driver.start(0);
+        driver.fill(0, OTHER, 1, 10);
+        driver.fill(0, ScenarioDriver.COLLECTION, 300, LONG);
+        driver.scope(0, OTHER, SyncScope.BIG_PEER_ONLY);
+        driver.start(1);
+        driver.run(300);
+        driver.runUpTo(400);
+        driver.resetLink();
+        driver.scope(0, OTHER, SyncScope.ALL_PEERS);
     }
 
     /**
      * A document enters a query while that query is cancelled, so the receiver must request it again. The link breaks
      * right after that NEED.
      */
-    static void brokenAfterNeed(Stage stage) {
-        stage.start(0, 1);
-        stage.put(0, "x");
-        stage.kind(0, "x", 0);
-        stage.kind(0, "y", 1);
-        stage.await(() -> stage.isCaughtUp(1, 0));
-        stage.run(1_000);
-        stage.cancel(1, SOME);
-        stage.run(1_000);
-        stage.kind(0, "x", 1);
-        stage.run(2_000);
-        stage.subscribe(1, SOME);
-        stage.awaitMessage("NEED");
-        stage.resetLink();
+    static void brokenAfterNeed(ScenarioDriver driver) {
+        driver.start(0, 1);
+        driver.put(0, "x");
+        driver.kind(0, "x", 0);
+        driver.kind(0, "y", 1);
+        driver.await(() -> driver.isCaughtUp(1, 0));
+        driver.run(1_000);
+        driver.cancel(1, SOME);
+        driver.run(1_000);
+        driver.kind(0, "x", 1);
+        driver.run(2_000);
+        driver.subscribe(1, SOME);
+        driver.awaitMessage("NEED");
+        driver.resetLink();
     }
 
     /**
      * A small collection is backfilled while many documents change in a collection that the peer has subscribed to
      * earlier.
      */
-    static void besideManyChanges(Stage stage) {
-        stage.start(0, 1);
-        stage.put(0, "x");
-        stage.fill(0, OTHER, 1, 10);
-        stage.await(() -> stage.shows(1, "x") && stage.isCaughtUp(1, 0));
-        stage.run(1_000);
-        stage.subscribe(1, ALL_OTHERS);
+    static void besideManyChanges(ScenarioDriver driver) {
+        driver.start(0, 1);
+        driver.put(0, "x");
+        driver.fill(0, OTHER, 1, 10);
+        driver.await(() -> driver.shows(1, "x") && driver.isCaughtUp(1, 0));
+        driver.run(1_000);
+        driver.subscribe(1, ALL_OTHERS);
         for (int i = 0; i < 40; i++) {
-            stage.fill(0, Stage.COLLECTION, 20, LONG);
-            stage.runUpTo(20);
+            driver.fill(0, ScenarioDriver.COLLECTION, 20, LONG);
+            driver.runUpTo(20);
         }
     }
 
@@ -128,18 +129,18 @@ final class BackfillScenarios {
      * A collection gets further writes during its progressive backfill. Each write depends on a change in an earlier
      * subscription.
      */
-    static void aheadOfTheLiveLane(Stage stage) {
-        stage.start(0, 1);
-        stage.put(0, "x");
-        stage.fill(0, OTHER, 50, LONG);
-        stage.await(() -> stage.shows(1, "x") && stage.isCaughtUp(1, 0));
-        stage.run(1_000);
-        stage.subscribe(1, ALL_OTHERS);
+    static void aheadOfTheLiveLane(ScenarioDriver driver) {
+        driver.start(0, 1);
+        driver.put(0, "x");
+        driver.fill(0, OTHER, 50, LONG);
+        driver.await(() -> driver.shows(1, "x") && driver.isCaughtUp(1, 0));
+        driver.run(1_000);
+        driver.subscribe(1, ALL_OTHERS);
         for (int i = 0; i < 40; i++) {
-            stage.put(0, "x" + i);
-            stage.put(0, "y" + i);
-            stage.fill(0, OTHER, 5, LONG);
-            stage.runUpTo(10);
+            driver.put(0, "x" + i);
+            driver.put(0, "y" + i);
+            driver.fill(0, OTHER, 5, LONG);
+            driver.runUpTo(10);
         }
     }
 
@@ -147,32 +148,32 @@ final class BackfillScenarios {
      * A second server has documents that depend on an early version of another one. They arrive before its latest
      * version, in a subscription that must stay in causal order.
      */
-    static void besideAnotherSender(Stage stage) {
-        stage.cut(0, 2);
-        stage.cut(1, 2);
-        stage.start(0, 1, 2);
-        stage.put(0, "w");
-        stage.await(() -> stage.shows(1, "w") && stage.isCaughtUp(1, 0));
-        stage.run(1_000);
-        stage.requireOrder(1, ALL);
-        stage.put(2, "question");
-        stage.fill(2, Stage.COLLECTION, 100, LONG);
-        stage.put(2, "question");
-        stage.heal(1, 2);
-        stage.run(10_000);
+    static void besideAnotherSender(ScenarioDriver driver) {
+        driver.cut(0, 2);
+        driver.cut(1, 2);
+        driver.start(0, 1, 2);
+        driver.put(0, "w");
+        driver.await(() -> driver.shows(1, "w") && driver.isCaughtUp(1, 0));
+        driver.run(1_000);
+        driver.requireOrder(1, ALL);
+        driver.put(2, "question");
+        driver.fill(2, ScenarioDriver.COLLECTION, 100, LONG);
+        driver.put(2, "question");
+        driver.heal(1, 2);
+        driver.run(10_000);
     }
 
     /** A peer shows the first half of a backfill, and then a remote peer with the same subscription connects to it. */
-    static void passedOnEarly(Stage stage) {
-        stage.start(0);
-        stage.put(0, "question");
+    static void passedOnEarly(ScenarioDriver driver) {
+        driver.start(0);
+        driver.put(0, "question");
         for (int i = 0; i < 10; i++) {
-            stage.fill(0, Stage.COLLECTION, 30, LONG);
+            driver.fill(0, ScenarioDriver.COLLECTION, 30, LONG);
         }
-        stage.put(0, "question");
-        stage.start(1);
-        stage.await(() -> stage.count(1, Stage.COLLECTION) > 0);
-        stage.start(2);
-        stage.run(5_000);
+        driver.put(0, "question");
+        driver.start(1);
+        driver.await(() -> driver.count(1, ScenarioDriver.COLLECTION) > 0);
+        driver.start(2);
+        driver.run(5_000);
     }
 }

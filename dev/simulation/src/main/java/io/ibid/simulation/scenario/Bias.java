@@ -43,9 +43,9 @@ public final class Bias {
      */
     public static RunPlan plan(long seed, int peers, Ablation rule, Ablation ablation) {
 
-        Scenario schedule = Scenarios.of(rule);
-        if (schedule != null) {
-            return Scenarios.plan(seed, ablation, rule, schedule);
+        Scenario scenario = Scenarios.of(rule);
+        if (scenario != null) {
+            return Scenarios.plan(seed, ablation, rule, scenario);
         }
         Bias bias = new Bias(new SplittableRandom(seed * 31 + 17), peers);
         bias.favour(rule);

@@ -54,22 +54,22 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
     }
 
     /** Sends an endless document. The receiver must disconnect once it exceeds the largest allowed document. */
-    static void endlessDocument(Stage stage) {
-        stage.start(0, 1);
-        HostilePeer liar = stage.liar(NUMBER);
-        liar.dial(0);
-        stage.await(() -> liar.isOpen);
+    static void endlessDocument(ScenarioDriver driver) {
+        driver.start(0, 1);
+        HostilePeer hostile = driver.hostilePeer(NUMBER);
+        hostile.dial(0);
+        driver.await(() -> hostile.isOpen);
         byte[] piece = new byte[32 << 10];
         long sent = 0;
-        for (int i = 0; i < 2_000 && sent < 2L * ENTRY_BYTES_MAX && !liar.isCut; i++) {
-            if (liar.credit - sent >= piece.length) {
+        for (int i = 0; i < 2_000 && sent < 2L * ENTRY_BYTES_MAX && !hostile.isCut; i++) {
+            if (hostile.credit - sent >= piece.length) {
                 ByteWriter bytes = new ByteWriter(piece.length);
                 if (sent == 0) {
                     bytes.varint(DECLARED_BYTES);
                 }
                 bytes.bytes(piece);
                 byte[] next = Arrays.copyOf(bytes.toByteArray(), piece.length);
-                liar.frame(new ByteWriter(piece.length + 16)
+                hostile.frame(new ByteWriter(piece.length + 16)
                         .u8(0)
                         .u8(0x10)
                         .u8(CHUNK)
@@ -77,23 +77,24 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
                         .blob(next));
                 sent += piece.length;
             }
-            stage.run(1);
+            driver.run(1);
         }
-        if (!liar.isCut) {
-            throw new Violation("I11", "peer 0 has taken " + sent + " bytes of one document, and goes on");
+        if (!hostile.isCut) {
+            throw new Violation(
+                    "I11", "peer 0 has accepted " + sent + " bytes of one document, and is still connected");
         }
     }
 
     /**
      * Sends a cell whose event is missing from the document's version vector. The receiver must reject such a document.
      */
-    static void unknownEvent(Stage stage) {
-        stage.start(0, 1);
-        HostilePeer liar = stage.liar(NUMBER);
-        liar.dial(0);
-        stage.await(() -> liar.isOpen);
+    static void unknownEvent(ScenarioDriver driver) {
+        driver.start(0, 1);
+        HostilePeer hostile = driver.hostilePeer(NUMBER);
+        hostile.dial(0);
+        driver.await(() -> hostile.isOpen);
         Delta known = document(CLOCK + 1, 1);
-        liar.tell(new Delta(
+        hostile.sendDocument(new Delta(
                 known.vv(),
                 VersionVector.EMPTY,
                 known.epochs(),
@@ -101,22 +102,23 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
                 false,
                 VersionVector.EMPTY,
                 null));
-        stage.await(() -> liar.isCut);
-        if (liar.fault != FaultCode.PROTOCOL) {
-            throw new Violation("I12", "peer 0 has taken a document that cannot be, and says " + liar.fault);
+        driver.await(() -> hostile.isCut);
+        if (hostile.fault != FaultCode.PROTOCOL) {
+            throw new Violation(
+                    "I12", "peer 0 has not rejected an invalid document with PROTOCOL, but with " + hostile.fault);
         }
     }
 
     /** Sends a resume token of another store. The receiver must reject it. */
-    static void foreignToken(Stage stage) {
-        stage.start(0, 1);
-        stage.put(0, "x");
-        HostilePeer liar = stage.liar(NUMBER);
-        liar.tokenCommit = 1;
-        liar.dial(0);
-        stage.await(() -> liar.isTokenRefused);
-        if (!liar.isTokenRefused) {
-            throw new Violation("I12", "peer 0 has taken the token of another store for its own");
+    static void foreignToken(ScenarioDriver driver) {
+        driver.start(0, 1);
+        driver.put(0, "x");
+        HostilePeer hostile = driver.hostilePeer(NUMBER);
+        hostile.tokenCommit = 1;
+        hostile.dial(0);
+        driver.await(() -> hostile.isTokenRefused);
+        if (!hostile.isTokenRefused) {
+            throw new Violation("I12", "peer 0 has accepted the resume token of another store");
         }
     }
 
@@ -134,15 +136,15 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
     }
 
     /** Sends one document as a unit. */
-    private void tell(Delta delta) {
-        int length = out.lane(0).append(Stage.key("lie"), delta);
+    private void sendDocument(Delta delta) {
+        int length = out.lane(0).append(ScenarioDriver.key("lie"), delta);
         pieces++;
-        say(
+        send(
                 new Message.Chunk(0, pieces, 1, Message.NO_TAGS, length, List.of()),
                 new Message.Cut(1, 7, 0, pieces, 0, 1, 0, Message.NO_TAGS));
     }
 
-    private void say(Message... messages) {
+    private void send(Message... messages) {
         for (Message message : messages) {
             out.add(message);
         }
@@ -160,7 +162,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         link = connected;
         byte[] key = new byte[PeerKey.LENGTH];
         key[0] = 3;
-        say(
+        send(
                 new Message.Hello(
                         Message.Hello.PROTOCOL,
                         SimulatedPeer.DATABASE,
@@ -187,7 +189,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
         in.open(frame);
         for (Message message = in.next(); message != null; message = in.next()) {
             if (message instanceof Message.Subs subs) {
-                say(new Message.ResumeOk(subs.revision(), 0, List.of(), List.of(), 0, 0, 0));
+                send(new Message.ResumeOk(subs.revision(), 0, List.of(), List.of(), 0, 0, 0));
                 isOpen = true;
             } else if (message instanceof Message.Reset reset) {
                 isTokenRefused = reset.reason() == Message.Reset.Reason.STORE;
@@ -221,6 +223,6 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
 
     @Override
     public Link.Handler accepted(Link accepted) {
-        throw new AssertionError("somebody has dialled a liar");
+        throw new AssertionError("a peer has dialled the hostile peer");
     }
 }

@@ -33,44 +33,44 @@ public final class LoginScenario implements Scenario {
 
     /** Returns the plan of a seed. The clocks agree, because each peer checks expiry by its own clock. */
     public static RunPlan plan(long seed) {
-        return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), new LoginScenario(seed))
+        return Scenarios.plan(seed, Ablation.NONE, Scenarios.serverAndTwoDevices(), new LoginScenario(seed))
                 .with(Machine.quick(8 << 20, 1 << 20, 256 << 20));
     }
 
     @Override
-    public void play(Stage stage) {
+    public void play(ScenarioDriver driver) {
         SplittableRandom random = new SplittableRandom(seed);
-        stage.logInAsServer(SERVER);
-        stage.start(SERVER, RELAY, DEVICE);
-        stage.logInFor(RELAY, Permissions.ALL, DAY_MS);
-        stage.logInFor(DEVICE, Permissions.ALL, DAY_MS);
+        driver.logInAsServer(SERVER);
+        driver.start(SERVER, RELAY, DEVICE);
+        driver.logInFor(RELAY, Permissions.ALL, DAY_MS);
+        driver.logInFor(DEVICE, Permissions.ALL, DAY_MS);
         Loss[] losses = Loss.values();
         int first = random.nextInt(losses.length);
         for (int round = 0; round < losses.length; round++) {
             String id = "round" + round;
-            lose(stage, losses[(first + round) % losses.length], id);
-            stage.run(SETTLE_MS);
+            lose(driver, losses[(first + round) % losses.length], id);
+            driver.run(SETTLE_MS);
             if (random.nextBoolean()) {
                 int restarted = random.nextInt(3);
-                stage.stop(restarted);
-                stage.start(restarted);
+                driver.stop(restarted);
+                driver.start(restarted);
             }
             int author = random.nextBoolean() ? SERVER : RELAY;
-            stage.put(author, id);
-            stage.run(SETTLE_MS);
-            stage.requireUnseen(DEVICE, id);
+            driver.put(author, id);
+            driver.run(SETTLE_MS);
+            driver.requireUnseen(DEVICE, id);
 
-            stage.logInFor(DEVICE, Permissions.ALL, DAY_MS);
-            stage.await(() -> stage.shows(DEVICE, id));
-            stage.requireSeen(DEVICE, id, author);
+            driver.logInFor(DEVICE, Permissions.ALL, DAY_MS);
+            driver.await(() -> driver.shows(DEVICE, id));
+            driver.requireSeen(DEVICE, id, author);
         }
     }
 
-    private static void lose(Stage stage, Loss loss, String id) {
+    private static void lose(ScenarioDriver driver, Loss loss, String id) {
         switch (loss) {
-            case NARROWING -> stage.logInFor(DEVICE, stage.allBut(id), DAY_MS);
-            case EXPIRY -> stage.logInFor(DEVICE, Permissions.ALL, SETTLE_MS / 2);
-            case REVOCATION -> stage.revoke(SERVER, DEVICE);
+            case NARROWING -> driver.logInFor(DEVICE, driver.allBut(id), DAY_MS);
+            case EXPIRY -> driver.logInFor(DEVICE, Permissions.ALL, SETTLE_MS / 2);
+            case REVOCATION -> driver.revoke(SERVER, DEVICE);
         }
     }
 }

@@ -31,7 +31,7 @@ public final class RegionScenario implements Scenario {
 
     /** Returns the plan of a seed. The oracles check a regional server like a device, by its subscriptions. */
     public static RunPlan plan(long seed) {
-        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
+        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(ScenarioDriver.COLLECTION)));
         List<Integer> parents = List.of(UPSTREAM, UPSTREAM, UPSTREAM, NORTH, NORTH, SOUTH);
         List<List<Integer>> dials = List.of(
                 List.of(), List.of(UPSTREAM), List.of(UPSTREAM), List.of(NORTH), List.of(NORTH), List.of(SOUTH));
@@ -42,49 +42,49 @@ public final class RegionScenario implements Scenario {
     }
 
     @Override
-    public void play(Stage stage) {
+    public void play(ScenarioDriver driver) {
         SplittableRandom random = new SplittableRandom(seed);
-        stage.makeRegional(NORTH, SOUTH);
-        stage.start(UPSTREAM, NORTH, SOUTH, NORTH_TILL, NORTH_KITCHEN, SOUTH_TILL);
+        driver.makeRegional(NORTH, SOUTH);
+        driver.start(UPSTREAM, NORTH, SOUTH, NORTH_TILL, NORTH_KITCHEN, SOUTH_TILL);
         for (int step = 0; step < 30; step++) {
-            act(stage, random);
-            stage.runUpTo(500);
+            act(driver, random);
+            driver.runUpTo(500);
         }
 
-        stage.stop(UPSTREAM);
-        stage.put(NORTH_TILL, "order");
-        stage.await(() -> stage.shows(NORTH_KITCHEN, "order"));
-        stage.requireSeen(NORTH_KITCHEN, "order", NORTH_TILL);
+        driver.stop(UPSTREAM);
+        driver.put(NORTH_TILL, "order");
+        driver.await(() -> driver.shows(NORTH_KITCHEN, "order"));
+        driver.requireSeen(NORTH_KITCHEN, "order", NORTH_TILL);
 
-        stage.stop(NORTH_TILL, NORTH_KITCHEN);
-        stage.evict(NORTH, "order");
+        driver.stop(NORTH_TILL, NORTH_KITCHEN);
+        driver.evict(NORTH, "order");
         if (random.nextBoolean()) {
-            stage.stop(NORTH);
-            stage.start(NORTH);
+            driver.stop(NORTH);
+            driver.start(NORTH);
         }
-        stage.start(UPSTREAM);
-        stage.await(() -> stage.shows(SOUTH_TILL, "order"));
-        stage.requireSeen(SOUTH_TILL, "order", NORTH_TILL);
-        stage.start(NORTH_TILL, NORTH_KITCHEN);
+        driver.start(UPSTREAM);
+        driver.await(() -> driver.shows(SOUTH_TILL, "order"));
+        driver.requireSeen(SOUTH_TILL, "order", NORTH_TILL);
+        driver.start(NORTH_TILL, NORTH_KITCHEN);
     }
 
-    private static void act(Stage stage, SplittableRandom random) {
+    private static void act(ScenarioDriver driver, SplittableRandom random) {
         int peer = random.nextInt(PEERS);
         String id = String.valueOf(random.nextInt(5));
         switch (random.nextInt(6)) {
             case 0 -> {
                 int server = random.nextInt(3);
-                stage.stop(server);
-                stage.put(NORTH_TILL + random.nextInt(3), id);
-                stage.start(server);
+                driver.stop(server);
+                driver.put(NORTH_TILL + random.nextInt(3), id);
+                driver.start(server);
             }
-            case 1 -> stage.resetLink();
+            case 1 -> driver.resetLink();
             case 2 -> {
-                if (stage.shows(peer, id)) {
-                    stage.delete(peer, id);
+                if (driver.shows(peer, id)) {
+                    driver.delete(peer, id);
                 }
             }
-            default -> stage.put(peer, id);
+            default -> driver.put(peer, id);
         }
     }
 }

@@ -29,18 +29,18 @@ final class Replicas {
     private Replicas() {}
 
     /** Makes some writes, applies them to two replicas, and compares the replicas. */
-    static void follow(Stage stage) {
-        stage.start(0);
+    static void follow(ScenarioDriver driver) {
+        driver.start(0);
         for (int i = 0; i < 20; i++) {
-            stage.put(0, "x" + i % 5);
+            driver.put(0, "x" + i % 5);
             if (i % 4 == 3) {
-                stage.delete(0, "x" + i % 5);
+                driver.delete(0, "x" + i % 5);
             }
         }
         MemoryStorage empty = new MemoryStorage();
         open(empty, START_MS).close();
-        TreeMap<String, String> one = state(empty.fork(), START_MS + HOUR_MS, stage);
-        TreeMap<String, String> other = state(empty.fork(), START_MS + 2 * HOUR_MS, stage);
+        TreeMap<String, String> one = state(empty.fork(), START_MS + HOUR_MS, driver);
+        TreeMap<String, String> other = state(empty.fork(), START_MS + 2 * HOUR_MS, driver);
         if (!one.equals(other)) {
             other.entrySet().removeAll(one.entrySet());
             throw new Violation("I14", "two replicas of one list of changes differ in " + other.keySet());
@@ -77,9 +77,9 @@ final class Replicas {
     }
 
     /** Applies all changes, and returns the resulting entries, without those that are specific to a node. */
-    private static TreeMap<String, String> state(MemoryStorage storage, long nowMs, Stage stage) {
+    private static TreeMap<String, String> state(MemoryStorage storage, long nowMs, ScenarioDriver driver) {
         try (Store store = open(storage, nowMs)) {
-            for (Change.Local change : stage.log()) {
+            for (Change.Local change : driver.log()) {
                 try (Commit commit = store.write(asRead(change))) {
                     if (commit != null) {
                         store.publish(commit);

@@ -6,7 +6,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.Release;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.workload.Backlog;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ablation the rule to disable
  * @param stepsMax the greatest number of actions
  * @param absent the peers that never start, to see whether the run also fails without them
- * @param schedule the scripted scenario that replaces the random actions; null in most runs
+ * @param scenario the scripted scenario that replaces the random actions; null in most runs
  * @param tuning the thresholds of all peers; null for those of production
  */
 public record RunPlan(
@@ -37,7 +37,7 @@ public record RunPlan(
         Traffic traffic,
         long stepsMax,
         SortedSet<Integer> absent,
-        @Nullable Scenario schedule,
+        @Nullable Scenario scenario,
         Kind kind,
         @Nullable Tuning tuning) {
 
@@ -85,7 +85,7 @@ public record RunPlan(
 
     /** Returns a copy with other machines. */
     public RunPlan with(Machine other) {
-        return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, kind, tuning);
+        return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, scenario, kind, tuning);
     }
 
     /** Returns a copy with other thresholds. */
@@ -98,7 +98,7 @@ public record RunPlan(
                 traffic,
                 stepsMax,
                 absent,
-                schedule,
+                scenario,
                 kind,
                 endsWithBacklog() ? keepingInterruptedTransfers(other) : other);
     }
@@ -120,7 +120,7 @@ public record RunPlan(
     }
 
     private RunPlan as(Kind other) {
-        return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, other, tuning);
+        return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, scenario, other, tuning);
     }
 
     /** Returns a copy in which this peer never starts. */
@@ -130,7 +130,7 @@ public record RunPlan(
 
     /** Returns a copy with a limit of steps, and without these peers. */
     public RunPlan only(long steps, SortedSet<Integer> without) {
-        return new RunPlan(seed, ablation, population, machine, traffic, steps, without, schedule, kind, tuning);
+        return new RunPlan(seed, ablation, population, machine, traffic, steps, without, scenario, kind, tuning);
     }
 
     /**
@@ -237,7 +237,7 @@ public record RunPlan(
      * devices that support it do.
      */
     public boolean isInBackground(int peer) {
-        return schedule == null
+        return scenario == null
                 && ablation == Ablation.NONE
                 && !population.servers().get(peer)
                 && release(peer).isAtLeast(Release.V0_3_0)
@@ -256,7 +256,7 @@ public record RunPlan(
      */
     public Release release(int peer) {
         if (hasRadios()
-                || schedule != null
+                || scenario != null
                 || ablation != Ablation.NONE
                 || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
             return Release.CURRENT;
@@ -288,10 +288,9 @@ public record RunPlan(
         return OVERTIME_MS + Limits.LANES * requestsPerLane * HELD_REQUEST_MS;
     }
 
-    public ClusterOracle.Conditions conditions() {
+    public MeshOracle.Conditions conditions() {
         boolean changesSubscriptions = isStormy() || traffic.subscriptionChangesPerSecond() > Traffic.NEVER;
-        return new ClusterOracle.Conditions(
-                population, machine, absent, schedule != null, changesSubscriptions, isShop());
+        return new MeshOracle.Conditions(population, machine, absent, scenario != null, changesSubscriptions, isShop());
     }
 
     public int peers() {

@@ -7,9 +7,9 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.SimulatedQuery;
@@ -49,15 +49,15 @@ public final class Backlog {
         ONE_DOCUMENT
     }
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final Shape shape;
     private final List<DocumentKey> keys;
     private final IdentityHashMap<Connection, Integer> bytesByConnection = new IdentityHashMap<>();
     private final Map<String, Integer> bytesByPair = new TreeMap<>();
 
-    public Backlog(Cluster cluster, SplittableRandom random) {
-        this.cluster = cluster;
+    public Backlog(Simulation simulation, SplittableRandom random) {
+        this.simulation = simulation;
         this.random = random;
         this.shape = Shape.values()[random.nextInt(Shape.values().length)];
         this.keys = IntStream.range(0, shape == Shape.ONE_DOCUMENT ? 1 : DOCUMENTS)
@@ -68,18 +68,18 @@ public final class Backlog {
     /** Writes the backlog, and checks its delivery. All peers must be running, and the other faults must have ended. */
     public void deliver() {
         SimulatedPeer author =
-                cluster.peers().get(random.nextInt(cluster.peers().size()));
-        cluster.trace(author.address(), "backlog", shape);
-        cluster.peers().forEach(other -> cluster.network().cut(author.address(), other.address()));
-        cluster.network().died(author.address(), true);
+                simulation.peers().get(random.nextInt(simulation.peers().size()));
+        simulation.trace(author.address(), "backlog", shape);
+        simulation.peers().forEach(other -> simulation.network().cut(author.address(), other.address()));
+        simulation.network().died(author.address(), true);
         for (List<DocumentKey> part :
                 shape == Shape.MANY_TRANSACTIONS ? keys.stream().map(List::of).toList() : List.of(keys)) {
-            cluster.write(author, transaction -> part.forEach(key -> insert(transaction, key)), () -> {});
+            simulation.write(author, transaction -> part.forEach(key -> insert(transaction, key)), () -> {});
         }
         await(List.of(author));
-        cluster.network().onArrival(this::onArrival);
-        cluster.network().healAll();
-        await(cluster.peers());
+        simulation.network().onArrival(this::onArrival);
+        simulation.network().healAll();
+        await(simulation.peers());
     }
 
     private void insert(Transaction transaction, DocumentKey key) {
@@ -93,8 +93,8 @@ public final class Backlog {
     }
 
     private void onArrival(Connection end, int channel, int bytes) {
-        if (!cluster.peer(end.from()).release.isAtLeast(Release.V0_3_0)
-                || !cluster.peer(end.to()).release.isAtLeast(Release.V0_3_0)) {
+        if (!simulation.peer(end.from()).release.isAtLeast(Release.V0_3_0)
+                || !simulation.peer(end.to()).release.isAtLeast(Release.V0_3_0)) {
             return;
         }
         String pair =
@@ -105,23 +105,23 @@ public final class Backlog {
             bytesByPair.merge(pair, bytes, Integer::sum);
         }
         if (bytesByConnection.merge(end, bytes, Integer::sum) >= CONNECTION_BYTES) {
-            cluster.trace(end.from(), "reset", end.to());
+            simulation.trace(end.from(), "reset", end.to());
             end.reset();
         }
     }
 
     private void await(List<SimulatedPeer> peers) {
-        long deadlineUs = cluster.time().nowUs() + DEADLINE_US;
+        long deadlineUs = simulation.time().nowUs() + DEADLINE_US;
         for (SimulatedPeer peer : peers) {
             while (!hasAll(peer)) {
-                if (cluster.time().nowUs() >= deadlineUs
+                if (simulation.time().nowUs() >= deadlineUs
                         || bytesByPair.values().stream().anyMatch(bytes -> bytes > PAIR_BYTES_MAX)) {
                     throw new Violation(
                             "I19",
                             peer.address() + " lacks a backlog of " + BYTES + " bytes (" + shape
                                     + ") after these bytes: " + bytesByPair);
                 }
-                cluster.time().runUntil(cluster.time().nowUs() + POLL_US);
+                simulation.time().runUntil(simulation.time().nowUs() + POLL_US);
             }
         }
     }

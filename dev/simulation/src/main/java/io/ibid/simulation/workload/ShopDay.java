@@ -11,9 +11,9 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.ShopOracle;
@@ -58,7 +58,7 @@ public final class ShopDay {
         COLLECT_GARBAGE
     }
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final Workload workload;
     private final Guarantees guarantees;
     private final ShopOracle oracle;
@@ -72,13 +72,13 @@ public final class ShopDay {
     private long authorityMs;
 
     public ShopDay(
-            Cluster cluster,
+            Simulation simulation,
             Traffic traffic,
             Workload workload,
             Guarantees guarantees,
             ShopOracle oracle,
             SplittableRandom random) {
-        this.cluster = cluster;
+        this.simulation = simulation;
         this.workload = workload;
         this.guarantees = guarantees;
         this.oracle = oracle;
@@ -91,7 +91,7 @@ public final class ShopDay {
 
     /** Gives each peer its first login. Call it before the peers start. */
     public void open() {
-        cluster.peers().forEach(peer -> peer.requiresLogins = true);
+        simulation.peers().forEach(peer -> peer.requiresLogins = true);
         server().logIn(Grant.SERVER);
         devices().forEach(device -> logIn(device, new User(pick(USERS), anyRights()), false));
     }
@@ -123,7 +123,7 @@ public final class ShopDay {
         if (peer == server()) {
             if (action == Action.REVOKE) {
                 String name = pick(USERS);
-                cluster.trace(peer.address(), "revoke", name);
+                simulation.trace(peer.address(), "revoke", name);
                 database.revocations()
                         .add(SimulatedAuthority.revoke(name, authorityNowMs()), failure -> traceFailure(peer, failure));
             }
@@ -147,7 +147,7 @@ public final class ShopDay {
 
     private void write(SimulatedPeer device, Consumer<Transaction> writes, Runnable done) {
         if (hasUser(device)) {
-            cluster.write(device, writes, done);
+            simulation.write(device, writes, done);
         }
     }
 
@@ -155,7 +155,7 @@ public final class ShopDay {
         write(
                 device,
                 transaction -> {
-                    cluster.trace(device.address(), "give up", Oracle.name(key) + " of " + author);
+                    simulation.trace(device.address(), "give up", Oracle.name(key) + " of " + author);
                     oracle.gaveUp(device.number(), author, key);
                     transaction.giveUp(key.collection(), key.id(), author);
                 },
@@ -167,23 +167,23 @@ public final class ShopDay {
      * run.
      */
     private void collectGarbage(SimulatedPeer device, Database database) {
-        cluster.trace(device.address(), "collect", "");
+        simulation.trace(device.address(), "collect", "");
         photos.forEach(database.attachments()::discard);
     }
 
     private void logIn(SimulatedPeer device, User user, boolean expires) {
         long nowMs = authorityNowMs();
         long expiresAtMs = expires ? nowMs + random.nextLong(LOGIN_MS_MAX) : Grant.NEVER;
-        cluster.trace(device.address(), "log in", user + (expires ? " for " + (expiresAtMs - nowMs) + " ms" : ""));
+        simulation.trace(device.address(), "log in", user + (expires ? " for " + (expiresAtMs - nowMs) + " ms" : ""));
         loggedOut.clear(device.number());
         oracle.loggedIn(device.number(), user);
         device.logIn(new Grant(
                 user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
-        cluster.network().renewed(device.address());
+        simulation.network().renewed(device.address());
     }
 
     private void logOut(SimulatedPeer device) {
-        cluster.trace(device.address(), "log out", "");
+        simulation.trace(device.address(), "log out", "");
         loggedOut.set(device.number());
         closeLinks(device);
         device.logOut();
@@ -191,22 +191,22 @@ public final class ShopDay {
 
     /** Closes the links that have presented the former login, as a transport does. */
     private void closeLinks(SimulatedPeer device) {
-        cluster.network().died(device.address(), true);
+        simulation.network().died(device.address(), true);
     }
 
     private long authorityNowMs() {
         authorityMs = Math.max(
-                authorityMs + 1, SimulatedPeer.WALL_START_MS + cluster.time().nowUs() / 1_000);
+                authorityMs + 1, SimulatedPeer.WALL_START_MS + simulation.time().nowUs() / 1_000);
         return authorityMs;
     }
 
     private void cutUplink(SimulatedPeer device) {
-        cluster.trace(device.address(), "cut", server().address());
-        cluster.network().cut(device.address(), server().address());
-        cluster.network().cut(server().address(), device.address());
-        cluster.time().after(random.nextLong(OUTAGE_US_MAX), () -> {
-            cluster.trace(device.address(), "heal", server().address());
-            cluster.network().heal(device.address(), server().address());
+        simulation.trace(device.address(), "cut", server().address());
+        simulation.network().cut(device.address(), server().address());
+        simulation.network().cut(server().address(), device.address());
+        simulation.time().after(random.nextLong(OUTAGE_US_MAX), () -> {
+            simulation.trace(device.address(), "heal", server().address());
+            simulation.network().heal(device.address(), server().address());
         });
     }
 
@@ -230,12 +230,12 @@ public final class ShopDay {
             } else if (!hasUser(device)) {
                 attachments.unpin(id);
             } else {
-                cluster.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");
+                simulation.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");
                 photos.add(id);
                 oracle.photographed(id, bytes);
                 Value token = AttachmentToken.of(id, bytes.length, Value.Struct.EMPTY);
                 Rights rights = guarantees.user(device.number()).rights();
-                cluster.write(
+                simulation.write(
                         device,
                         transaction -> workload.attach(device.number(), rights, transaction, token),
                         () -> attachments.unpin(id));
@@ -256,7 +256,7 @@ public final class ShopDay {
 
     private void traceFailure(SimulatedPeer peer, @Nullable Throwable failure) {
         if (failure != null) {
-            cluster.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
+            simulation.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
         }
     }
 
@@ -305,21 +305,21 @@ public final class ShopDay {
     }
 
     private void await(Supplier<@Nullable Violation> pending) {
-        long deadlineUs = cluster.time().nowUs() + DELIVERY_US;
+        long deadlineUs = simulation.time().nowUs() + DELIVERY_US;
         for (Violation violation = pending.get(); violation != null; violation = pending.get()) {
-            if (cluster.time().nowUs() >= deadlineUs) {
+            if (simulation.time().nowUs() >= deadlineUs) {
                 throw violation;
             }
-            cluster.time().runUntil(cluster.time().nowUs() + POLL_US);
+            simulation.time().runUntil(simulation.time().nowUs() + POLL_US);
         }
     }
 
     private SimulatedPeer server() {
-        return cluster.peers().getFirst();
+        return simulation.peers().getFirst();
     }
 
     private List<SimulatedPeer> devices() {
-        return cluster.peers().subList(1, cluster.peers().size());
+        return simulation.peers().subList(1, simulation.peers().size());
     }
 
     private Rights anyRights() {

@@ -3,8 +3,8 @@ package io.ibid.simulation.workload;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.subscription.Subscriptions;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Adds and cancels subscriptions and changes sync scopes at random, on running and on stopped peers. One thread. */
 public final class SubscriptionChanges {
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final Population population;
     private final Traffic traffic;
@@ -25,14 +25,14 @@ public final class SubscriptionChanges {
      *     subscription
      */
     public SubscriptionChanges(
-            Cluster cluster,
+            Simulation simulation,
             Population population,
             Traffic traffic,
             Guarantees guarantees,
             boolean isOrdered,
             SplittableRandom random) {
         this.keepsFirstQueries = isOrdered || population.isShrinking();
-        this.cluster = cluster;
+        this.simulation = simulation;
         this.random = random;
         this.population = population;
         this.traffic = traffic;
@@ -53,7 +53,7 @@ public final class SubscriptionChanges {
         if (guarantees.subscribed(number).contains(query)) {
             if (!isReliedOn(number, query)) {
                 guarantees.cancelled(number, query);
-                cluster.trace(peer.address(), "cancel", query);
+                simulation.trace(peer.address(), "cancel", query);
                 SimulatedPeer.Process process = peer.process();
                 if (process != null) {
                     subscriptions(process).remove(query.subscription());
@@ -61,7 +61,7 @@ public final class SubscriptionChanges {
             }
         } else if (isAllowed(number, query)) {
             guarantees.added(number, query);
-            cluster.trace(peer.address(), "subscribe", query);
+            simulation.trace(peer.address(), "subscribe", query);
             SimulatedPeer.Process process = peer.process();
             if (process != null) {
                 subscriptions(process).add(query.subscription());
@@ -94,8 +94,8 @@ public final class SubscriptionChanges {
         TreeMap<String, SyncScope> changed =
                 new TreeMap<>(guarantees.scopes(peer.number()).byCollection());
         changed.put(collection, scope);
-        cluster.trace(peer.address(), "scope", collection + " " + scope.text());
-        cluster.restrict(peer, new SyncScopes(changed));
+        simulation.trace(peer.address(), "scope", collection + " " + scope.text());
+        simulation.restrict(peer, new SyncScopes(changed));
     }
 
     /** Opens all scopes when the faults end, in most runs and in every shop. */
@@ -107,15 +107,15 @@ public final class SubscriptionChanges {
 
     /** Opens all scopes, and returns whether any was restricted. */
     public boolean openScopes() {
-        boolean wasRestricted = cluster.peers().stream()
+        boolean wasRestricted = simulation.peers().stream()
                 .flatMap(peer -> guarantees.scopes(peer.number()).byCollection().values().stream())
                 .anyMatch(scope -> scope != SyncScope.ALL_PEERS);
-        cluster.peers().forEach(peer -> cluster.restrict(peer, new SyncScopes(new TreeMap<>())));
+        simulation.peers().forEach(peer -> simulation.restrict(peer, new SyncScopes(new TreeMap<>())));
         return wasRestricted;
     }
 
     private SimulatedPeer any() {
-        return cluster.peers().get(random.nextInt(cluster.peers().size()));
+        return simulation.peers().get(random.nextInt(simulation.peers().size()));
     }
 
     private static Subscriptions subscriptions(SimulatedPeer.Process process) {

@@ -33,12 +33,12 @@ public final class Workload {
     private final Population population;
     private final Traffic traffic;
     private final Oracle oracle;
-    private final LeakOracle secrets;
+    private final LeakOracle leakOracle;
     private final SplittableRandom random;
 
     public Workload(
-            Population population, Traffic traffic, Oracle oracle, LeakOracle secrets, SplittableRandom random) {
-        this.secrets = secrets;
+            Population population, Traffic traffic, Oracle oracle, LeakOracle leakOracle, SplittableRandom random) {
+        this.leakOracle = leakOracle;
         this.population = population;
         this.traffic = traffic;
         this.oracle = oracle;
@@ -169,7 +169,7 @@ public final class Workload {
     private Value value() {
         return switch (random.nextInt(6)) {
             case 0 -> Value.of("text".repeat(random.nextInt(traffic.textCharactersMax() / 4)));
-            case 1, 2 -> secrets.plant();
+            case 1, 2 -> leakOracle.plant();
             default -> Value.of(random.nextInt(1_000));
         };
     }

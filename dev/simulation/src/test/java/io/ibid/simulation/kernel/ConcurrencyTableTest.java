@@ -256,7 +256,7 @@ class ConcurrencyTableTest {
     }
 
     /** The document in short; a husk is one that is hidden when husks are. */
-    static String describe(Shown shown) {
+    static String describe(DocumentView shown) {
         if (!shown.visible(false)) {
             return ABSENT;
         }

@@ -40,7 +40,7 @@ class EditTest {
     }
 
     private String shown() {
-        return ConcurrencyTableTest.describe(Shown.of(document.reading()));
+        return ConcurrencyTableTest.describe(DocumentView.of(document.reading()));
     }
 
     private void insertMap(int fields) {
@@ -210,7 +210,7 @@ class EditTest {
         assertThat(shown()).isEqualTo("{n=7, x=3}");
         Document other = new Document();
         other.merge(edit.delta(), 1);
-        assertThat(Same.everything(other, document)).isTrue();
+        assertThat(Equality.everything(other, document)).isTrue();
     }
 
     @Test
@@ -259,7 +259,7 @@ class EditTest {
         resumed.unset(path("m"), null);
         copy.stamp(2);
         base.merge(resumed.delta(), 2);
-        assertThat(Same.everything(base, copy)).isTrue();
+        assertThat(Equality.everything(base, copy)).isTrue();
         assertThat(shown()).isEqualTo("{m={f0=0, f1=1}, x=2}");
     }
 }

@@ -53,13 +53,13 @@ class MergeLawsTest {
             Document a = history.replica(0).document;
             Document b = history.replica(1).document;
             Document c = history.replica(2).document;
-            assertThat(Same.everything(join(a, a), a))
+            assertThat(Equality.everything(join(a, a), a))
                     .as("idempotent, seed %d", seed)
                     .isTrue();
-            assertThat(Same.state(join(a, b), join(b, a)))
+            assertThat(Equality.state(join(a, b), join(b, a)))
                     .as("commutative, seed %d", seed)
                     .isTrue();
-            assertThat(Same.state(join(join(a, b), c), join(a, join(b, c))))
+            assertThat(Equality.state(join(join(a, b), c), join(a, join(b, c))))
                     .as("associative, seed %d", seed)
                     .isTrue();
         }
@@ -73,7 +73,7 @@ class MergeLawsTest {
             Document a = history.replica(0).document;
             Document b = history.replica(1).document;
             Document byVector = join(a, b, new Known.ByVector(a.vv()));
-            assertThat(Same.state(byVector, join(a, b))).as("seed %d", seed).isTrue();
+            assertThat(Equality.state(byVector, join(a, b))).as("seed %d", seed).isTrue();
             assertThat(byVector.vv()).isEqualTo(a.vv().join(b.vv()));
         }
     }
@@ -90,8 +90,8 @@ class MergeLawsTest {
                     assertThat(covered)
                             .as("seed %d", seed)
                             .isEqualTo(sender.document.vv().isAtMost(receiver.document.vv()));
-                    List<Dot> news = sender.document.digest(new Known.ByVector(receiver.document.vv()));
-                    assertThat(news.isEmpty()).as("seed %d", seed).isEqualTo(covered);
+                    List<Dot> isChanged = sender.document.digest(new Known.ByVector(receiver.document.vv()));
+                    assertThat(isChanged.isEmpty()).as("seed %d", seed).isEqualTo(covered);
                 }
             }
         }
@@ -119,17 +119,17 @@ class MergeLawsTest {
                     }
                 }
                 for (Document other : results) {
-                    assertThat(Same.state(join(document, other), join(other, document)))
+                    assertThat(Equality.state(join(document, other), join(other, document)))
                             .as("seed %d", seed)
                             .isTrue();
                     if (other.vv().equals(document.vv())) {
-                        assertThat(Same.state(other, document))
+                        assertThat(Equality.state(other, document))
                                 .as("seed %d", seed)
                                 .isTrue();
                     }
                 }
                 results.add(document);
-                assertThat(Same.state(join(document, truth), join(truth, document)))
+                assertThat(Equality.state(join(document, truth), join(truth, document)))
                         .as("seed %d", seed)
                         .isTrue();
             }
@@ -145,11 +145,11 @@ class MergeLawsTest {
             Document b = history.replica(1).document;
             Document reaped = a.copy();
             reaped.reapTombs(Long.MAX_VALUE, 0);
-            assertThat(Same.state(reaped, a)).isTrue();
-            assertThat(Same.state(join(b, reaped, new Known.ByVector(b.vv())), join(b, a)))
+            assertThat(Equality.state(reaped, a)).isTrue();
+            assertThat(Equality.state(join(b, reaped, new Known.ByVector(b.vv())), join(b, a)))
                     .as("seed %d", seed)
                     .isTrue();
-            assertThat(Same.state(join(reaped, b), join(a, b)))
+            assertThat(Equality.state(join(reaped, b), join(a, b)))
                     .as("seed %d", seed)
                     .isTrue();
         }
@@ -167,7 +167,7 @@ class MergeLawsTest {
         b.edit(new Dot(6, new Actor(1, 3))).set(path("z"), Value.of(1));
         Document ab = a.copy();
         assertThat(ab.merge(b.extract(Known.NOTHING), 1)).isEqualTo(new MergeOutcome(true, true, 1, false));
-        assertThat(Same.state(ab, join(b, a))).isTrue();
+        assertThat(Equality.state(ab, join(b, a))).isTrue();
         assertThat(ab.slots().get(new SlotKey(path("x"), FieldType.REGISTER)))
                 .isEqualTo(Slot.of(dot, new Cell.Register(Value.of("b"))));
     }

@@ -20,7 +20,7 @@ class RandomHistoryTest {
     void replicas_show_what_the_events_they_know_mean_and_converge() {
         int reads = 0;
         int anomalies = 0;
-        int refusals = 0;
+        int rejections = 0;
         int histories = SCALE > 1 ? 30_000 : 1_000;
         long start = System.nanoTime();
         for (int seed = 0; seed < histories; seed++) {
@@ -28,16 +28,18 @@ class RandomHistoryTest {
             assertThat(history.violations).as("seed %d", seed).isEmpty();
             reads += history.oracle.counterReads;
             anomalies += history.oracle.anomalies;
-            refusals += history.refusals;
+            rejections += history.rejections;
         }
         if (SCALE > 1) {
             System.out.printf(
                     "%d histories in %d ms, 0 violations; %d counter reads, %d with the accepted anomaly; %d deltas refused%n",
-                    histories, (System.nanoTime() - start) / 1_000_000, reads, anomalies, refusals);
+                    histories, (System.nanoTime() - start) / 1_000_000, reads, anomalies, rejections);
         }
         assertThat(anomalies)
                 .as("the accepted anomaly is met, or the histories are too tame")
                 .isPositive();
-        assertThat(refusals).as("floors are met, or the histories are too tame").isPositive();
+        assertThat(rejections)
+                .as("floors are met, or the histories are too tame")
+                .isPositive();
     }
 }

@@ -32,7 +32,7 @@ class WorkedExampleTest {
     }
 
     private static String shown(Document document) {
-        return ConcurrencyTableTest.describe(Shown.of(document.reading()));
+        return ConcurrencyTableTest.describe(DocumentView.of(document.reading()));
     }
 
     @Test
@@ -57,7 +57,7 @@ class WorkedExampleTest {
 
         join(b, toB, 2);
         join(a, toA, 2);
-        assertThat(Same.state(a, b)).isTrue();
+        assertThat(Equality.state(a, b)).isTrue();
         assertThat(a.vv()).isEqualTo(VersionVector.of(A, 20).with(new Dot(15, B)));
         assertThat(shown(a)).isEqualTo("husk {color=blue}");
     }

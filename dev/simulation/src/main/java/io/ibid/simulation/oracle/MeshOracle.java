@@ -22,7 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** Checks the invariants that involve several peers: after every start, and when all peers have become idle. */
-public final class ClusterOracle {
+public final class MeshOracle {
     /**
      * The facts about a run that decide which invariants apply.
      *
@@ -41,7 +41,7 @@ public final class ClusterOracle {
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
 
-    public ClusterOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
+    public MeshOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
         this.oracle = oracle;
         this.peers = peers;
@@ -56,8 +56,9 @@ public final class ClusterOracle {
             SimulatedPeer.Process process = other.process();
             if (other != peer && process != null) {
                 tokenHolds(peer.number(), state, process.database().store().storeId());
-                SortedSet<SimulatedQuery> promised = oracle.guarantees().always(peer.number());
-                oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer), promised);
+                SortedSet<SimulatedQuery> guaranteed = oracle.guarantees().always(peer.number());
+                oracle.requireReceived(
+                        "I9", peer.number(), state, other.number(), acknowledged(process, peer), guaranteed);
             }
         }
     }
@@ -72,24 +73,24 @@ public final class ClusterOracle {
         Integer other = token == null ? null : oracle.ownerOf(sender, token);
         if (token != null && other != null) {
             SortedSet<SimulatedQuery> complete = oracle.guarantees().queriesAmong(peer, token.complete());
-            oracle.has("I6", peer, state, other, token.commit(), complete);
+            oracle.requireReceived("I6", peer, state, other, token.commit(), complete);
         }
     }
 
     /** Records that the peer has opened its store. */
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
-        oracle.stores().forEach(sender -> supplied(peer, state, sender));
+        oracle.stores().forEach(sender -> backfilled(peer, state, sender));
     }
 
     /** Records the subscriptions for which the peer has a complete or partial backfill from the sender. */
-    public void supplied(int peer, Published state, StoreId sender) {
+    public void backfilled(int peer, Published state, StoreId sender) {
         Token stored = state.token(sender);
         if (stored != null && conditions.changesSubscriptions()) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
             ResumeToken.Partial partial = token.partial();
             oracle.guarantees()
-                    .supplied(
+                    .backfilled(
                             peer,
                             oracle.guarantees().queriesAmong(peer, token.complete()),
                             partial == null ? Set.of() : oracle.guarantees().queriesAmong(peer, partial.queries()));
@@ -123,7 +124,7 @@ public final class ClusterOracle {
                     oracle.evictionsLostNothing(peer.number(), state, dialsServer(peer.number()));
                 }
                 if (conditions.isScripted() && conditions.population().servers().contains(true)) {
-                    oracle.isTrue(peer.number(), state);
+                    oracle.requireMergeOfAllWrites(peer.number(), state);
                 }
             }
             IndexOracle.check(peer);
@@ -204,7 +205,7 @@ public final class ClusterOracle {
     private static SimulatedPeer.Process processOf(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         if (process == null) {
-            throw new Violation("I5", peer.address() + " is not there in the end");
+            throw new Violation("I5", peer.address() + " is not running at the end of the run");
         }
         return process;
     }
@@ -220,7 +221,7 @@ public final class ClusterOracle {
                 for (Value.Struct row : collection.rows()) {
                     if (!(row.get("collection") instanceof Value.Text(String name))
                             || !mayBeRefused(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
-                        throw new Violation("I4", "a document does not sync for no reason: " + row);
+                        throw new Violation("I4", "a document is set aside although no peer may reject it: " + row);
                     }
                     isRefusing |= row.get("receiverPeerKey")
                             .equals(Value.of(receiver.peerKey().toString()));
@@ -238,7 +239,7 @@ public final class ClusterOracle {
         SimulatedPeer.Process process = processOf(sender);
         try (Published has = process.database().published();
                 Published gets = processOf(receiver).database().published()) {
-            oracle.caughtUp(sender.number(), has, receiver.number(), gets);
+            oracle.requireCaughtUp(sender.number(), has, receiver.number(), gets);
             long acknowledged = acknowledged(process, receiver);
             if (isRefusing(process, receiver)) {
                 if (acknowledged >= has.commitId()) {

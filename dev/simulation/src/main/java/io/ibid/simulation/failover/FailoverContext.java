@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  *
  * @param batchBytes the size from which a change is written in parts
  */
-public record Surroundings(
+public record FailoverContext(
         VirtualTime time,
         SplittableRandom random,
         SimulatedLog log,

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The oracle's record of the state that one peer has made visible to its readers. */
-final class Shown {
+final class PeerView {
 
     final Gaps gaps = new Gaps();
     /** The numbers of the visible transactions. */

@@ -17,11 +17,11 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.machine.Simulation;
+import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.SimulatedQuery;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The actions that a {@link Scenario} can take in a run. Each action completes before the next one begins. At first no
  * peer is running. One thread.
  */
-public final class Stage {
+public final class ScenarioDriver {
     /** The collection that scenarios use by default. */
     public static final String COLLECTION = "a";
 
@@ -46,7 +46,7 @@ public final class Stage {
     private static final long PATIENCE_MS = 60_000;
     private static final int COMMITS_AHEAD = 100;
 
-    private final Cluster cluster;
+    private final Simulation simulation;
     private final Oracle oracle;
     private final SplittableRandom random;
     /** All transactions, in the order in which they were decided. */
@@ -54,8 +54,8 @@ public final class Stage {
 
     private long written;
 
-    public Stage(Cluster cluster, Oracle oracle, SplittableRandom random) {
-        this.cluster = cluster;
+    public ScenarioDriver(Simulation simulation, Oracle oracle, SplittableRandom random) {
+        this.simulation = simulation;
         this.oracle = oracle;
         this.random = random;
     }
@@ -64,41 +64,41 @@ public final class Stage {
 
     void start(int... numbers) {
         for (int number : numbers) {
-            cluster.start(cluster.peers().get(number));
+            simulation.start(simulation.peers().get(number));
         }
     }
 
     void makeRegional(int... numbers) {
         for (int number : numbers) {
-            cluster.peers().get(number).isRegional = true;
+            simulation.peers().get(number).isRegional = true;
         }
     }
 
     void stop(int... numbers) {
         for (int number : numbers) {
-            cluster.trace(SimulatedPeer.ADDRESS + number, "stop", "");
-            cluster.peers().get(number).die(false);
+            simulation.trace(SimulatedPeer.ADDRESS + number, "stop", "");
+            simulation.peers().get(number).die(false);
         }
     }
 
     /** Blocks the frames in one direction. Frames in the other direction still arrive. */
     void silence(int from, int to) {
-        cluster.network().cut(SimulatedPeer.ADDRESS + from, SimulatedPeer.ADDRESS + to);
+        simulation.network().cut(SimulatedPeer.ADDRESS + from, SimulatedPeer.ADDRESS + to);
     }
 
     void cut(int a, int b) {
-        cluster.network().cut(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
-        cluster.network().cut(SimulatedPeer.ADDRESS + b, SimulatedPeer.ADDRESS + a);
+        simulation.network().cut(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
+        simulation.network().cut(SimulatedPeer.ADDRESS + b, SimulatedPeer.ADDRESS + a);
     }
 
     void heal(int a, int b) {
-        cluster.network().heal(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
+        simulation.network().heal(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
     }
 
     /** Resets a random connection, which loses its frames in flight. */
     void resetLink() {
-        cluster.trace("network", "reset", "");
-        cluster.network().resetOne();
+        simulation.trace("network", "reset", "");
+        simulation.network().resetOne();
     }
 
     void scope(int number, SyncScope scope) {
@@ -108,13 +108,13 @@ public final class Stage {
     void scope(int number, String collection, SyncScope scope) {
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
         scopes.put(collection, scope);
-        cluster.trace(SimulatedPeer.ADDRESS + number, "scope", collection + " " + scope.text());
-        cluster.restrict(cluster.peers().get(number), new SyncScopes(scopes));
+        simulation.trace(SimulatedPeer.ADDRESS + number, "scope", collection + " " + scope.text());
+        simulation.restrict(simulation.peers().get(number), new SyncScopes(scopes));
     }
 
     /** From its next start on, the peer permits no remote peer to read or write the document. */
     void lock(int number, String id) {
-        cluster.peers().get(number).guard(allBut(id));
+        simulation.peers().get(number).guard(allBut(id));
     }
 
     /** Returns permissions for all documents but this one, which the oracles then expect no peer to receive. */
@@ -134,7 +134,7 @@ public final class Stage {
      * then keep a document deleted.
      */
     void ignorePurgeRecords() {
-        cluster.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
+        simulation.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
     }
 
     /** Logs the peer in with all permissions. */
@@ -143,14 +143,15 @@ public final class Stage {
     }
 
     private void logIn(int number, Permissions permissions) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "login", permissions);
-        cluster.peers()
+        simulation.trace(SimulatedPeer.ADDRESS + number, "login", permissions);
+        simulation
+                .peers()
                 .get(number)
                 .logIn(new Grant(user(number), permissions, Value.Struct.EMPTY, false, 1, Grant.NEVER));
     }
 
     void logInAsServer(int number) {
-        cluster.peers().get(number).logIn(Grant.SERVER);
+        simulation.peers().get(number).logIn(Grant.SERVER);
     }
 
     /**
@@ -158,10 +159,11 @@ public final class Stage {
      * login.
      */
     void logInFor(int number, Permissions permissions, long lifetimeMs) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "login", lifetimeMs + " ms " + permissions);
+        simulation.trace(SimulatedPeer.ADDRESS + number, "login", lifetimeMs + " ms " + permissions);
         SimulatedPeer.Process process = processOf(number);
         long nowMs = process.wallMs();
-        cluster.peers()
+        simulation
+                .peers()
                 .get(number)
                 .logIn(new Grant(user(number), permissions, Value.Struct.EMPTY, false, nowMs, nowMs + lifetimeMs));
         process.database().sync().stop();
@@ -170,7 +172,7 @@ public final class Stage {
 
     /** Makes the server revoke the device's logins so far. */
     void revoke(int server, int device) {
-        cluster.trace(SimulatedPeer.ADDRESS + server, "revoke", user(device));
+        simulation.trace(SimulatedPeer.ADDRESS + server, "revoke", user(device));
         SimulatedPeer.Process process = processOf(server);
         process.database().revocations().add(SimulatedAuthority.revoke(user(device), process.wallMs()), failure -> {
             if (failure != null) {
@@ -199,23 +201,23 @@ public final class Stage {
 
     /** Returns a copy of the peer's disk. */
     PowerCutStorage backup(int number) {
-        return cluster.peers().get(number).disk().copy(random.nextLong());
+        return simulation.peers().get(number).disk().copy(random.nextLong());
     }
 
     /** Restores the disk of a stopped peer. */
     void restore(int number, PowerCutStorage backup, boolean isNoticed) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "restore", "");
-        cluster.peers().get(number).restore(backup, isNoticed);
+        simulation.trace(SimulatedPeer.ADDRESS + number, "restore", "");
+        simulation.peers().get(number).restore(backup, isNoticed);
     }
 
     void subscribe(int number, SimulatedQuery query) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "subscribe", query);
+        simulation.trace(SimulatedPeer.ADDRESS + number, "subscribe", query);
         oracle.guarantees().added(number, query);
         processOf(number).database().sync().subscriptions().add(query.subscription());
     }
 
     void cancel(int number, SimulatedQuery query) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "cancel", query);
+        simulation.trace(SimulatedPeer.ADDRESS + number, "cancel", query);
         oracle.guarantees().cancelled(number, query);
         processOf(number).database().sync().subscriptions().remove(query.subscription());
     }
@@ -226,34 +228,34 @@ public final class Stage {
     }
 
     /** Returns a peer that violates the protocol, at the address of an absent peer. */
-    HostilePeer liar(int number) {
-        return new HostilePeer(cluster.network(), number);
+    HostilePeer hostilePeer(int number) {
+        return new HostilePeer(simulation.network(), number);
     }
 
     // ---- time
 
     void run(long ms) {
-        cluster.time().runUntil(cluster.time().nowUs() + ms * 1_000);
+        simulation.time().runUntil(simulation.time().nowUs() + ms * 1_000);
     }
 
     /** Runs for a random time of up to this many milliseconds. */
     void runUpTo(long ms) {
-        cluster.time().runUntil(cluster.time().nowUs() + random.nextLong(ms * 1_000));
+        simulation.time().runUntil(simulation.time().nowUs() + random.nextLong(ms * 1_000));
     }
 
     /** Runs until the condition holds, but at most for a minute, since it may never hold if a rule is disabled. */
     void await(BooleanSupplier isSo) {
-        long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
-        while (!isSo.getAsBoolean() && cluster.time().nowUs() < endUs) {
+        long endUs = simulation.time().nowUs() + PATIENCE_MS * 1_000;
+        while (!isSo.getAsBoolean() && simulation.time().nowUs() < endUs) {
             run(1);
         }
     }
 
     /** Runs until a peer has sent such a message, and returns before the message arrives. */
     void awaitMessage(String label) {
-        long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
-        while (!cluster.seen().contains(label) && cluster.time().nowUs() < endUs) {
-            cluster.time().runUntil(cluster.time().nowUs() + 10);
+        long endUs = simulation.time().nowUs() + PATIENCE_MS * 1_000;
+        while (!simulation.seen().contains(label) && simulation.time().nowUs() < endUs) {
+            simulation.time().runUntil(simulation.time().nowUs() + 10);
         }
     }
 
@@ -325,7 +327,7 @@ public final class Stage {
     }
 
     /** Makes this many commits, in a collection that the oracles do not check. */
-    void scribble(int number, int commits) {
+    void commitMany(int number, int commits) {
         Database database = processOf(number).database();
         int[] done = new int[1];
         for (int i = 0; i < commits; i++) {
@@ -403,12 +405,12 @@ public final class Stage {
     /** Whether the remote peer has acknowledged everything that the peer has published. */
     boolean isCaughtUp(int remote, int number) {
         try (Published state = processOf(number).database().published()) {
-            return ClusterOracle.acknowledged(processOf(number), cluster.peers().get(remote)) == state.commitId();
+            return MeshOracle.acknowledged(processOf(number), simulation.peers().get(remote)) == state.commitId();
         }
     }
 
     private SimulatedPeer.Process processOf(int number) {
-        SimulatedPeer.Process process = cluster.peers().get(number).process();
+        SimulatedPeer.Process process = simulation.peers().get(number).process();
         if (process == null) {
             throw new AssertionError("peer " + number + " does not run");
         }

@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 
 /** Compares the states of two replicas. */
-final class Same {
+final class Equality {
 
-    private Same() {}
+    private Equality() {}
 
     /**
      * The part of a state that is a function of the events. It omits the markers of removed fields, which each replica

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * The interface through which workloads, faults and scenarios drive the peers of a run. Each call also informs the
  * oracles. One thread.
  */
-public interface Cluster {
+public interface Simulation {
     VirtualTime time();
 
     SimulatedNetwork network();

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Assertions and helpers for {@link StorageContract}, which writes keys and values as strings. */
-final class StorageWords {
-    private StorageWords() {}
+final class StorageAssertions {
+    private StorageAssertions() {}
 
     static void expect(@Nullable Object expected, @Nullable Object actual) {
         if (!Objects.equals(expected, actual)) {

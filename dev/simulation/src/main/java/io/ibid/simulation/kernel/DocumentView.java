@@ -15,10 +15,10 @@ import java.util.TreeMap;
  * @param variants every typed variant of every field. A MAP is the struct of its shown fields
  * @param types the type of each field's shown variant
  */
-record Shown(boolean exists, SortedMap<SlotKey, Value> variants, SortedMap<Path, FieldType> types) {
+record DocumentView(boolean exists, SortedMap<SlotKey, Value> variants, SortedMap<Path, FieldType> types) {
 
-    static Shown of(Reading reading) {
-        Shown shown = new Shown(reading.exists(), new TreeMap<>(), new TreeMap<>());
+    static DocumentView of(Reading reading) {
+        DocumentView shown = new DocumentView(reading.exists(), new TreeMap<>(), new TreeMap<>());
         shown.addFields(Path.ROOT, reading.root());
         return shown;
     }
