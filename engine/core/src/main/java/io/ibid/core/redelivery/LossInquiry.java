@@ -24,14 +24,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A device's end of the channel of losses: asks its server about the delivered evictions that are in doubt and have no
- * copy, a page at a time, and lists the missing ones in {@code system:losses}. Each response ends the doubt, so
- * sessions of any length make progress. Loop only.
+ * The device's end of the loss channel. It asks the server, a page at a time, about the delivered evictions that are in
+ * doubt and have no copy, and lists the missing documents in {@code system:losses}. Each response ends the doubt about
+ * its page, so even short sessions make progress. Loop only.
  */
 final class LossInquiry {
     private static final Logger log = Logs.of(LossInquiry.class);
 
-    /** The first page passes a link that soon breaks. Each later one may be twice as large. */
+    /**
+     * The first page is small enough for a link that soon breaks. Each later page may be twice as large as the one
+     * before.
+     */
     private static final int FIRST_PAGE_BYTES = 1 << 10;
 
     private static final int PAGE_BYTES_MAX = 32 << 10;
@@ -65,7 +68,7 @@ final class LossInquiry {
         this.writer = writer;
     }
 
-    /** There may be new documents to ask about. */
+    /** Starts a pass, or has one follow the running pass, because there may be new documents to ask about. */
     void wake() {
         if (phase instanceof Idle) {
             position = null;
@@ -119,7 +122,10 @@ final class LossInquiry {
         return page;
     }
 
-    /** A copy that the login may not send waits for another login, and is asked about when its period has ended. */
+    /**
+     * A copy that the login may not send waits for another login. The server is asked about it only after the copy has
+     * expired.
+     */
     private boolean mayAskAbout(DeliveredEviction entry, Permissions login) {
         DocumentKey key = entry.key();
         return !entry.uncopied().isEmpty()

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** A frame of the channel of losses. See docs/internals/side-channels.md. */
+/** A frame of the loss channel. See docs/internals/side-channels.md. */
 sealed interface LossMessage {
     int ASK = 1;
     int MISSING = 2;
@@ -40,7 +40,7 @@ sealed interface LossMessage {
         }
     }
 
-    /** @param positions in the list of the ASK */
+    /** @param positions the indexes of the missing documents in the list of the ASK */
     record Missing(BitSet positions) implements LossMessage {
         @Override
         public byte[] encode() {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A server's end of the channel of losses: tells a device which of its delivered versions are missing here, and lists
- * those in {@code system:losses}. It lists only documents that the device may write, and of those that it may not read
- * it reveals only whether its own events are here. Loop only.
+ * The server's end of the loss channel. It reports to a device which of the device's delivered versions are missing
+ * here, and lists them in {@code system:losses}. It lists only documents that the device may write. Of a document that
+ * the device may not read, it reveals only whether the device's own events are here. Loop only.
  */
 final class LossResponder {
     private static final Logger log = Logs.of(LossResponder.class);
@@ -85,7 +85,10 @@ final class LossResponder {
         }
     }
 
-    /** The rights are read on the loop, and the store under the write lock. */
+    /**
+     * The response to one ASK. The constructor reads the device's rights on the loop, and {@code decide} reads the
+     * store under the write lock.
+     */
     private final class Answer {
         private final List<Delivered> documents;
 

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Delivers evicted changes again to a server that may have lost them, and has the others looked for. The check runs
- * when a session with a server begins, before any of its units, so that an older version from the server meets the
- * newer copy. Loop only.
+ * Delivers evicted changes again to a server that may have lost them. Where no copy is left, a {@link LossInquiry} asks
+ * the server which changes are missing. The check runs when a session with a server begins, before any of its units, so
+ * that an older version from the server is merged with the newer copy. Loop only.
  */
 public final class Redelivery implements SideChannel {
     private static final Logger log = Logs.of(Redelivery.class);
@@ -64,12 +64,15 @@ public final class Redelivery implements SideChannel {
         return server;
     }
 
-    /** A server shows, under the same store id, that it may lack this store's commits after this one. */
+    /**
+     * Called when a server shows, under an unchanged store id, that it may lack this store's commits after
+     * {@code intactUpTo}.
+     */
     public void onRollback(PeerKey server, long intactUpTo) {
         servers.stream().filter(each -> each.link.peerKey().equals(server)).forEach(each -> each.check(intactUpTo));
     }
 
-    /** Copies were dropped, so a server may have to be asked about them. */
+    /** Called when copies were dropped, so that a server may have to be asked about their documents. */
     public void onTrimmed() {
         servers.forEach(server -> server.inquiry.wake());
     }
@@ -105,8 +108,8 @@ public final class Redelivery implements SideChannel {
         }
 
         /**
-         * A new store id is found again in the next session. So is a rollback, since the server takes a new id when it
-         * learns of that.
+         * Repeats a failed check while the session lasts. The next session finds a new store id by itself. It also
+         * finds a rollback, since a server takes a new id when it learns of one.
          */
         private void retry(long intactUpTo, Throwable cause) {
             if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {

@@ -32,13 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the {@link DeliveredEvictions} within their period and their bounds, and free of what the login may not read. A
- * worker plans each pass on a snapshot, and the plan is written in pages. Passes run one after another. Loop only.
+ * Drops the {@link DeliveredEvictions} that have expired or exceed the bounds, and the copies that the login may not
+ * read. A worker plans each pass on a snapshot, and the plan is written in pages. Passes run one after another. Loop
+ * only.
  */
 public final class Trimming {
     private static final Logger log = Logs.of(Trimming.class);
 
-    /** Gives the app time to set both settings, after it has opened the database or changed one. */
+    /**
+     * The delay gives the app time to set both the period and the size, after it has opened the database or changed one
+     * of them.
+     */
     private static final long FIRST_PASS_MS = 60_000;
 
     private static final long INTERVAL_MS = 3_600_000;
@@ -52,7 +56,7 @@ public final class Trimming {
     private final Runnable onTrimmed;
     private final CoalescingTimer nextPass;
 
-    /** The first one is running. */
+    /** The queued passes, of which the first is running. */
     private final ArrayDeque<Pass> passes = new ArrayDeque<>();
 
     private KeepingPolicy applied;
@@ -60,13 +64,13 @@ public final class Trimming {
 
     private enum Reason {
         BOUNDS,
-        /** All copies go, and their contents without a grace period. */
+        /** All copies are dropped, and their attachments are deleted without a grace period. */
         FULL_DISK,
-        /** What the login may not read also leaves the files. */
+        /** The copies that the login may not read are also erased from the files. */
         LOGIN
     }
 
-    /** @param discard deletes a content at once, unless a document refers to it */
+    /** @param discard deletes a blob at once, unless a document refers to it */
     public Trimming(
             Env env,
             Supplier<Published> published,
@@ -185,8 +189,8 @@ public final class Trimming {
         }
 
         /**
-         * Worker. A bound that is exceeded is undercut by a quarter, so that the next eviction does not need another
-         * pass.
+         * Runs on a worker. If a bound is exceeded, the plan frees a quarter of it, so that the next eviction does not
+         * need another pass.
          */
         private void plan() {
             List<DeliveredEviction> stored = new ArrayList<>();
@@ -220,7 +224,7 @@ public final class Trimming {
                     steps.add(new Step(before.get(i), after.get(i)));
                 }
             }
-            // Also without a copy: a crash may have come between dropping and erasing it.
+            // An entry without a copy counts too: a crash may have come between dropping the copy and erasing it.
             mustErase = reason == Reason.LOGIN
                     && stored.stream()
                             .map(DeliveredEviction::key)
@@ -270,7 +274,7 @@ public final class Trimming {
         }
     }
 
-    /** How many of the oldest entries go. */
+    /** Returns how many of the oldest entries are removed. */
     private static int countToRemove(List<DeliveredEviction> oldestFirst, long cutoffMs) {
         StoreThreshold documents = StoreThreshold.DELIVERED_EVICTION_DOCUMENTS;
         int count = documents.isExceededBy(oldestFirst.size())

@@ -1,11 +1,11 @@
 /**
- * Makes up for a server that has lost what it had acknowledged, through a restore, a rollback or a salvage. Sync sends
- * it the stored documents again by itself, so this package is about the evicted ones: docs/reference/delivery.md, "When
- * a server loses delivered changes".
+ * Repairs the loss when a server no longer has changes that it had acknowledged, after a restore, a rollback or a
+ * salvage. Sync sends the stored documents again by itself, so this package covers only the evicted ones. See
+ * docs/reference/delivery.md, "When a server loses delivered changes".
  *
- * <p>{@link io.ibid.core.redelivery.Redelivery} is the entry point. {@link io.ibid.core.redelivery.Trimming} bounds
- * what a store keeps for that case. {@code LossInquiry} and {@code LossResponder} are the two ends of the side channel
- * that finds the losses of which no copy is left.
+ * <p>{@link io.ibid.core.redelivery.Redelivery} is the entry point. {@link io.ibid.core.redelivery.Trimming} bounds the
+ * copies that a store keeps for that case. {@code LossInquiry} and {@code LossResponder} are the two ends of the side
+ * channel that finds the lost changes of which no copy is left.
  */
 @NullMarked
 package io.ibid.core.redelivery;

@@ -23,19 +23,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what this peer hands over to one remote peer, of a document that the remote peer may read.
+ * Decides which versions of a document this peer passes on to one remote peer that may read the document.
  *
  * <ul>
- *   <li>A peer that may write the document sends it as usual. For a remote peer that may not, it adds the signature
- *       that it has or makes.
- *   <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to
- *       the document, so that the remote peer's refusal is listed.
+ * <li>A peer that may write the document sends it as usual. For a remote peer that may not write it, the sender adds a
+ *     stored or a new signature.
+ * <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to the
+ *     document, so that the remote peer's refusal is listed.
  * </ul>
  *
- * @param own what the remote peer lets this peer write
- * @param remote what the remote peer may write
+ * @param own the documents that the remote peer lets this peer write
+ * @param remote the documents that the remote peer may write
  * @param remoteVerifies whether both peers exchange signatures
- * @param authorities of this peer's login
+ * @param authorities the certificate authorities of this peer's login
  * @param signer null unless this peer is a server
  */
 public record Handover(
@@ -46,7 +46,7 @@ public record Handover(
         List<PeerKey> authorities,
         @Nullable VersionSigner signer) {
 
-    /** In place of an encoded signature. */
+    /** Stands in place of an encoded signature if there is none. */
     @SuppressWarnings("MutablePublicArray") // it is empty
     public static final byte[] UNSIGNED = {};
 
@@ -73,7 +73,7 @@ public record Handover(
         return !covers(own, key);
     }
 
-    /** Loop only. For a document that is not {@linkplain #isSentAsUsual sent as usual}. */
+    /** Returns the entries for a document that is not {@linkplain #isSentAsUsual sent as usual}. Loop only. */
     public Offer offer(Published snapshot, Record record) {
         if (covers(own, record.key())) {
             VersionSignature signature =
@@ -90,7 +90,10 @@ public record Handover(
                 : new Offer(null, sendsStored, UNSIGNED);
     }
 
-    /** Those of the documents whose stored version cannot pass this peer, without a refusal that tells of it. */
+    /**
+     * Returns those of the documents whose stored version this peer cannot pass on, and for which no refusal will be
+     * listed.
+     */
     public List<DocumentKey> stillWithheld(Published snapshot, List<DocumentKey> documents) {
         return documents.stream()
                 .map(snapshot::record)
@@ -105,7 +108,7 @@ public record Handover(
         return !covers(own, record.key()) && !isSigned && !hasOwnChange(snapshot, record, signed);
     }
 
-    /** No remote peer would accept the signature of a former authority. */
+    /** Returns null for the signature of a former authority too, since no remote peer would accept it. */
     private @Nullable SignedVersion signedVersion(Published snapshot, Record record) {
         SignedVersion signed = SignedVersion.of(snapshot.image(), record);
         boolean isTrusted = signed != null
@@ -120,7 +123,9 @@ public record Handover(
         return signed != null && signed.isCurrent() ? signed.signature() : null;
     }
 
-    /** Whether the document may have a change of this store that no server has. In doubt it has. */
+    /**
+     * Returns whether the document may have a change of this store that no server has. Returns true if that is unknown.
+     */
     private static boolean hasOwnChange(Published snapshot, Record record, @Nullable SignedVersion signed) {
         VersionVector onServer = signed == null ? VersionVector.EMPTY : signed.vv(record);
         if (onServer.equals(record.vv())) {
@@ -141,10 +146,10 @@ public record Handover(
     // ---- finding what was withheld or is unsigned
 
     /**
-     * Mixes what this class depends on into a filter tag, so that a resume token becomes invalid when more can be
-     * handed over or signed.
+     * Mixes the write rules and the support for signatures into a filter tag, so that a resume token becomes invalid
+     * when more documents can be passed on or signed.
      *
-     * @param readTag of the remote peer's read rules for the collection
+     * @param readTag the tag of the remote peer's read rules for the collection
      */
     public long tag(String collection, long readTag) {
         long remoteTag = remote.tag(collection);
@@ -161,7 +166,8 @@ public record Handover(
     }
 
     /**
-     * Any thread. Whether this peer needs a signature to pass the stored version on, and would get the remote peer's.
+     * Returns whether this peer needs a signature to pass the stored version on, and would get one from the remote
+     * peer. Any thread.
      */
     public boolean lacksSignature(Published snapshot, Record record) {
         return remoteVerifies
@@ -170,7 +176,7 @@ public record Handover(
                 && storedSignature(snapshot, record) == null;
     }
 
-    /** Any thread. The version by which the two peers compare the document. */
+    /** Returns the version by which the two peers compare the document. Any thread. */
     public VersionVector compared(Published snapshot, Record record) {
         return lacksSignature(snapshot, record) ? record.vv().with(UNSIGNED_MARK) : record.vv();
     }

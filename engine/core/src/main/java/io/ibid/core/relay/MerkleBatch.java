@@ -26,19 +26,22 @@ import java.util.function.UnaryOperator;
  * A node without a sibling moves up unchanged. Immutable.
  */
 final class MerkleBatch {
-    /** Starts the signed bytes, so that no other signature of the authority can pass for one on versions. */
+    /**
+     * The prefix of the signed bytes, so that no other signature of the authority can be mistaken for a signature on
+     * versions.
+     */
     private static final String DOMAIN = "ibid versions 1";
 
     private static final int HASH_BYTES = 32;
     private static final int LEAF = 0;
     private static final int NODE = 1;
 
-    /** From the leaves up, without the root. */
+    /** The levels of the tree from the leaves up, without the root. */
     private final List<List<byte[]>> levels = new ArrayList<>();
 
     private final byte[] signature;
 
-    /** What a proof claims: that this is the authority's signature on the message. */
+    /** The claim of a proof: that this is the authority's signature on the message. */
     @SuppressWarnings("ArrayRecordComponent")
     record Claim(byte[] message, byte[] signature) {}
 

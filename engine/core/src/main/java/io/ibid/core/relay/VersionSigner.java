@@ -33,7 +33,7 @@ public final class VersionSigner {
     private final int generation;
     private final UnaryOperator<byte[]> signer;
 
-    /** The least recently used comes first. */
+    /** The least recently used version comes first. */
     private final LinkedHashMap<DocumentKey, Signed> cache = new LinkedHashMap<>();
 
     private long requestsSinceBatch;
@@ -55,7 +55,7 @@ public final class VersionSigner {
         return generation;
     }
 
-    /** @param record of the snapshot */
+    /** @param record must come from the snapshot */
     public VersionSignature sign(Published snapshot, Record record) {
         requestsSinceBatch++;
         Signed signed = cache.get(record.key());
@@ -88,7 +88,7 @@ public final class VersionSigner {
         return batch;
     }
 
-    /** Returns the first record's. */
+    /** Signs the records in one batch, and returns the signature of the first. */
     private Signed signBatch(List<Record> records) {
         List<byte[]> leaves = new ArrayList<>();
         List<@Nullable Delta> removals = new ArrayList<>();

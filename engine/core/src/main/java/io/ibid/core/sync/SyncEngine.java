@@ -71,7 +71,7 @@ public final class SyncEngine {
     private final SyncStatus status;
     private Runnable interestListener = () -> {};
 
-    /** The subscribed collections of which this peer's login may read nothing. Each was logged once. */
+    /** The subscribed collections of which this peer's login may read nothing. A warning was logged once for each. */
     private Set<String> unreadable = Collections.emptySet();
 
     private long startedAtMs;
@@ -146,8 +146,8 @@ public final class SyncEngine {
     }
 
     /**
-     * Makes this server a regional one, before {@link #start}. The peers that it dials are its upstream: it syncs with
-     * them as a device does, by its subscriptions, and answers for delivering its own devices' changes to them.
+     * Makes this server a regional one, before {@link #start}. The peers that it dials are its upstream. It syncs with
+     * them as a device does, by its subscriptions, and is responsible for delivering its own devices' changes to them.
      */
     public void actAsRegionalServer() {
         host.access().setRegional();
@@ -191,14 +191,14 @@ public final class SyncEngine {
         return sessions.discovered();
     }
 
-    /** Presence has a new graph. */
+    /** Called when presence has a new graph of the mesh. */
     public void onMeshChanged(Predicate<PeerKey> isInMesh) {
         sessions.rejections().onMeshChanged(isInMesh);
     }
 
     // ---- settings
 
-    /** Sets who is called when the subscriptions, the sync scopes or the login have changed. */
+    /** Sets the listener that runs when the subscriptions, the sync scopes or the login have changed. */
     public void whenInterestsChange(Runnable listener) {
         interestListener = listener;
     }
@@ -267,14 +267,17 @@ public final class SyncEngine {
         receivers.setInitialSync(mode);
     }
 
-    /** In the background profile, idle links are probed rarely and together. */
+    /** Sets the power profile. In the background profile, idle links are probed rarely and together. */
     public void setBackground(boolean isInBackground) {
         sessions.setBackground(isInBackground);
     }
 
     // ---- events
 
-    /** The device has another network, or may use it again: a dial may succeed now, and an open link may be dead. */
+    /**
+     * Called when the device has another network, or may use its network again. A dial may succeed now, and an open
+     * link may be dead.
+     */
     public void onNetworkChanged() {
         sessions.onNetworkChanged();
     }
@@ -286,7 +289,7 @@ public final class SyncEngine {
         host.peers().save(); // the salvage tells by the stored acknowledgements what was delivered
     }
 
-    /** The store may have a new id, and may have lost what remote peers have sent. */
+    /** Admits sessions again. The store may have a new id, and may have lost changes that remote peers have sent. */
     public void resumeAfterSalvage() {
         sessions.resume(Pause.SALVAGE);
         onStoreIdRenewed();
@@ -312,7 +315,7 @@ public final class SyncEngine {
         sessions.dispatcher().onCommit(commit);
     }
 
-    /** Ends all sessions, because a failed read may have kept any of them from a commit or from its next step. */
+    /** Ends all sessions, because a failed read may have made any of them miss a commit or its next step. */
     public void onStoreFailure(IbidException cause) {
         sessions.all().forEach(session -> sessions.onStoreFailure(session, cause));
     }

@@ -51,7 +51,7 @@ final class Admission {
         }
     }
 
-    /** Rejects the peer's sessions for a while, because it broke the protocol. */
+    /** Rejects the peer's sessions for a while, because the peer broke the protocol. */
     void penalize(PeerKey peer, String cause) {
         violations.add(peer, cause, clock.monotonicMs());
     }

@@ -149,7 +149,7 @@ final class Dialer implements Links.Dialler {
         }
     }
 
-    /** The remote peer has sent its HELLO. It may still reject ours. */
+    /** Called when the remote peer has sent its HELLO. The peer may still reject ours. */
     void onHello(PeerKey peer) {
         lastPeer = peer;
     }
@@ -165,7 +165,7 @@ final class Dialer implements Links.Dialler {
     }
 
     /**
-     * This dialer's session has closed.
+     * Called when this dialer's session has closed.
      *
      * @param remaining the database's other sessions
      */
@@ -202,7 +202,7 @@ final class Dialer implements Links.Dialler {
         }
     }
 
-    /** Any session with the peer has closed. */
+    /** Called when any session with the peer has closed. */
     void onPeerDisconnected(PeerKey peer) {
         if (phase instanceof Standby standby && standby.peer().equals(peer)) {
             backOff(0, false);

@@ -41,7 +41,7 @@ final class DisconnectLog {
                 .add(cause);
     }
 
-    /** The session was admitted, so the next failure at its address is worth a warning again. */
+    /** Called when the session was admitted, so that the next failure at its address is a warning again. */
     void reset(Session session) {
         warningsByAddress.remove(addressOf(session));
     }

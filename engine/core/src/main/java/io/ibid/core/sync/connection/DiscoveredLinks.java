@@ -46,7 +46,7 @@ final class DiscoveredLinks implements MeshLinks {
         this.sessions = sessions;
     }
 
-    /** What this peer adds to its HELLO. */
+    /** Returns the terms that this peer adds to its HELLO. */
     LinkTerms terms(Origin origin) {
         return new LinkTerms(origin, syncGroup);
     }
@@ -58,7 +58,7 @@ final class DiscoveredLinks implements MeshLinks {
         return sessions.isRunning();
     }
 
-    /** While a pair has two sessions, the newer one counts. */
+    /** While a pair of peers has two sessions, the newer one counts. */
     @Override
     public List<Neighbor> neighbors() {
         Map<PeerKey, Neighbor> byKey = new TreeMap<>();
@@ -186,8 +186,8 @@ final class DiscoveredLinks implements MeshLinks {
     }
 
     /**
-     * Of two equally good links, the one that the user has asked for stays, so that the rule neither counts nor closes
-     * it.
+     * Closes the discovered one of two equally good links. The link that the user has asked for stays, so that the
+     * connection rule neither counts nor closes it.
      */
     private static void preferConfigured(Session a, Session b) {
         int order = a.origin().compareTo(b.origin());

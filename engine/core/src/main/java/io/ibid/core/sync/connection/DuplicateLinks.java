@@ -66,8 +66,8 @@ final class DuplicateLinks {
     }
 
     /**
-     * A dialer admits a second link only if the first is dead at its end. That one is half open here, and holds what
-     * the new one resumes.
+     * Returns whether the newer link replaces a half-open one. A dialer admits a second link only if the first is dead
+     * at its end. The first is then half open here, and holds the transfers that the new link resumes.
      */
     private static boolean isRedial(Session newer, Session older, RemotePeer remote) {
         RemotePeer olderRemote = older.remote();

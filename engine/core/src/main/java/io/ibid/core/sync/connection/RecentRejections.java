@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last failure of each remote peer that has tried to connect to this one. A rejected peer keeps retrying, so a
- * failure that does not recur is forgotten. Loop only.
+ * failure that does not recur expires. Loop only.
  */
 public final class RecentRejections {
     private record Entry(Rejection rejection, long atMs) {}
@@ -39,15 +39,15 @@ public final class RecentRejections {
         }
     }
 
-    /** Forgets the failures of a peer that was admitted, and those of its host that identified nobody. */
+    /** Removes the failures of a peer that was admitted, and the failures of its host that identified no peer. */
     void onAdmitted(String address, PeerKey peer) {
         entries.remove(peer.toString());
         entries.remove(host(address));
     }
 
     /**
-     * A peer that found no capacity here is content with a link to another, so this forgets it once it is, or has just
-     * been, in the mesh.
+     * Removes a peer's rejection for lack of capacity once that peer is, or has just been, in the mesh. A link to
+     * another peer serves it as well.
      */
     public void onMeshChanged(Predicate<PeerKey> isInMesh) {
         Predicate<PeerKey> wasInMesh = mesh;

@@ -172,7 +172,8 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             host.peers().invalidateAllStatus();
             all().forEach(session -> session.fail(FaultCode.STOPPING, "the peer is stopping"));
             for (Dialer dialer : List.copyOf(dialers.values())) {
-                // Replaced first, because a stopped dialer must not hear that its session has closed.
+                // The dialer is replaced first, because a stopped dialer must not be notified that its session has
+                // closed.
                 dialers.put(dialer.address(), newDialer(dialer.address()));
                 dialer.stop("the peer is stopping");
             }
@@ -341,7 +342,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         setLastError(session, cause);
     }
 
-    /** Damaged data ends only the sessions that need it. */
+    /** Ends the session. Damaged data ends only the sessions that need it. */
     @Override
     public void onStoreFailure(Session session, IbidException cause) {
         if (cause.code() != ErrorCode.STORE_CORRUPT && cause.code() != ErrorCode.STORE_BACKEND) {

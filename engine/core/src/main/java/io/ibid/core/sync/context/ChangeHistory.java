@@ -6,9 +6,9 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
 
 /**
- * Remembers which commits of this process have changed a document, while the store knows only the last. So a refused
- * change does not keep earlier commits from counting as synced. Documents are known by a hash, and every doubt gives an
- * earlier commit. Loop only.
+ * Remembers which commits of this process have changed a document, whereas the store knows only the last one. So a
+ * refused change does not keep earlier commits from counting as synced. Documents are known by a hash, and a collision
+ * can only give an earlier commit. Loop only.
  */
 public final class ChangeHistory {
     /** The hash of a large commit, which may have changed any document. */
@@ -30,7 +30,7 @@ public final class ChangeHistory {
         }
     }
 
-    /** The commits up to this one are unknown. */
+    /** Clears the history, because the commits up to this one are unknown. */
     void restartAfter(long commit) {
         from = commit;
         size = 0;
@@ -53,8 +53,8 @@ public final class ChangeHistory {
     }
 
     /**
-     * The last commit before the document's first change after this commit; the commit itself if the history does not
-     * tell.
+     * Returns the last commit before the document's first change after the given commit. Returns the given commit if
+     * the history does not show that change.
      */
     public long unchangedUpTo(DocumentKey key, long commit) {
         int hash = hash(key);

@@ -54,7 +54,7 @@ public final class RecentChanges {
         upTo = commit;
     }
 
-    /** In the order of the index; null when there are too many. */
+    /** Returns the commit's entries in the order of the index, or null if there are too many. */
     private static @Nullable List<ChangeEntry> entriesOf(Commit commit) {
         List<Touch> touches = new ArrayList<>();
         for (Touch touch : commit.touched()) {

@@ -7,7 +7,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 
-/** What a sender or receiver can ask of its session. Loop only. */
+/** The services that a session offers to its sender and its receiver. Loop only. */
 public interface SessionContext {
 
     /**
@@ -27,7 +27,7 @@ public interface SessionContext {
      */
     boolean isCrowded();
 
-    /** How far the remote peer may be ahead of what we have staged. */
+    /** Returns how many bytes the remote peer may send beyond those that we have staged. */
     default long creditBytes(SyncConfig config) {
         return Math.min(config.creditBytes(), profile().creditBytes());
     }
@@ -44,7 +44,10 @@ public interface SessionContext {
     /** Counts a piece that was sent against {@link #bulkAllowance}. */
     void onBulkSent(int bytes);
 
-    /** Lets the side channels send bulk data, after the sender's next step. */
+    /**
+     * Runs the task once all frames that were sent so far have arrived, and so have all that the remote peer had sent
+     * by then.
+     */
     void wakeSideChannels();
 
     /** Runs the task once all that was sent so far has arrived, and all that the remote peer had sent by then. */
@@ -54,15 +57,15 @@ public interface SessionContext {
     long queuedBytes();
 
     /**
-     * The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes
-     * to.
+     * Makes the sender repair these documents, of which the remote peer has older versions, whatever the peer
+     * subscribes to.
      */
     void enqueueRepairs(List<Message.NeededDocument> behind);
 
-    /** Has the sender send these documents, whatever the remote peer subscribes to. */
+    /** Makes the sender send these documents, whatever the remote peer subscribes to. */
     void enqueueSurplus(List<DocumentKey> documents);
 
-    /** Has the receiver report again that these documents were evicted here. */
+    /** Makes the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);
 
     /**
@@ -71,8 +74,8 @@ public interface SessionContext {
     boolean hasResumedDespiteEvictions();
 
     /**
-     * Whether the receiver may show the remote peer no resume token, by which that peer would find that it was rolled
-     * back.
+     * Returns whether our RESUME may carry no resume token. Without our token, the remote peer cannot find that it was
+     * rolled back.
      */
     boolean mayResumeWithoutToken(Published snapshot);
 

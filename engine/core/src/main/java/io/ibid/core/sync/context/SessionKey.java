@@ -42,7 +42,7 @@ public final class SessionKey {
         return remote.resumesTransfers() ? new ItemHash(new byte[0], new byte[0]) : hash();
     }
 
-    /** A scan of the whole selection starts. The caller must report its end, even after a failure. */
+    /** Called when a scan of the whole selection starts. The caller must report its end, even after a failure. */
     public void onScanStarted(Selection selection, long commit) {
         lastScan = new Scan(selection, commit, null);
     }

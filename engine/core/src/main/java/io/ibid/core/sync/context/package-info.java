@@ -1,6 +1,7 @@
 /**
- * What a sender or receiver is given. It reaches its session through {@link io.ibid.core.sync.context.SessionContext},
- * and the rest of the database through {@link io.ibid.core.sync.context.SyncHost}.
+ * The interfaces through which a sender or receiver works. It reaches its session through
+ * {@link io.ibid.core.sync.context.SessionContext}, and the rest of the database through
+ * {@link io.ibid.core.sync.context.SyncHost}.
  */
 @NullMarked
 package io.ibid.core.sync.context;

@@ -86,7 +86,10 @@ public final class Access {
         signer = next;
     }
 
-    /** A regional server and its upstream have different authorities. */
+    /**
+     * Returns whether this peer exchanges signed versions on a link. A regional server does not with its upstream,
+     * which has another authority.
+     */
     public boolean supportsSignedVersions(boolean towardUpstream) {
         return isDevice() ? keepsSignatures() : signer != null && !towardUpstream;
     }
@@ -101,8 +104,8 @@ public final class Access {
     }
 
     /**
-     * What this peer hands over of the documents that the remote peer may read. A regional server answers for all that
-     * it holds.
+     * Returns the rules for passing on the documents that the remote peer may read. A regional server may pass on every
+     * document that it holds.
      */
     public Handover handover(RemotePeer remote) {
         Permissions own = remote.checksLogin() && isDevice() ? login.grant().permissions() : Permissions.ALL;

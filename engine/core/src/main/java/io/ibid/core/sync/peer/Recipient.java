@@ -4,7 +4,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import java.util.List;
 
 /**
- * What decides which documents a remote peer receives: its login, and its subscriptions, of which a server has none.
- * Immutable.
+ * The facts that decide which documents a remote peer receives: its login and its subscriptions. A server has no
+ * subscriptions. Immutable.
  */
 public record Recipient(RemotePeer remote, List<SubscriptionQuery> queries) {}

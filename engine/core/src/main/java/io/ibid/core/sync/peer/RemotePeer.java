@@ -27,7 +27,8 @@ public record RemotePeer(
         boolean isUpstream) {
     private static final long HOUR_MS = 3_600_000;
 
-    // A peer's authors are hashes of its keys. Only so many are derived, and any further one counts as another peer's.
+    // A peer's authors are hashes of its keys. Only so many epochs are derived, and the author of any later epoch
+    // counts as another peer's.
     private static final int EPOCHS = 256;
     private static final int SUCCESSORS = 7;
 
@@ -40,7 +41,10 @@ public record RemotePeer(
         return new RemotePeer(peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream);
     }
 
-    /** Accepts the actors under which its store writes. This takes about 2,000 hashes, so keep the result. */
+    /**
+     * Returns a test for the actors under which the peer's store writes. This takes about 2,000 hashes, so keep the
+     * result.
+     */
     public Predicate<Actor> deriveActors() {
         return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
     }
@@ -117,7 +121,7 @@ public record RemotePeer(
         return (capabilities & capability) != 0;
     }
 
-    /** The hour since 1970 of the oldest tombstones that it keeps; 0 if it keeps all. */
+    /** Returns the hour since 1970 of the oldest tombstones that the peer keeps; 0 if it keeps all. */
     public long keepsTombstonesFrom(long wallMs) {
         return tombstoneTtlHours == 0 ? 0 : Math.max(0, wallMs / HOUR_MS - tombstoneTtlHours);
     }

@@ -34,7 +34,7 @@ public final class TombstoneTtl {
         return configuredHours;
     }
 
-    /** The time that applies. */
+    /** Returns the number of hours that applies. */
     public long hours() {
         return isCapped() ? serverHours : configuredHours;
     }

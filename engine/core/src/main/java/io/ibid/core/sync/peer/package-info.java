@@ -1,6 +1,6 @@
 /**
- * Who a remote peer is. {@link io.ibid.core.sync.peer.RemotePeer} is what its HELLO states, and {@link
- * io.ibid.core.sync.peer.Access} what it may read and write.
+ * The identity and rights of a remote peer. {@link io.ibid.core.sync.peer.RemotePeer} holds the facts of its HELLO, and
+ * {@link io.ibid.core.sync.peer.Access} decides which documents it may read and write.
  */
 @NullMarked
 package io.ibid.core.sync.peer;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an anti-entropy round with one sender has come, over any number of sessions. A round first tries to compare
- * each query at once. After an interruption it goes on in {@link Slice}s, whose size adapts to the sessions. Not
- * stored. Loop only.
+ * The progress of an anti-entropy round with one sender, over any number of sessions. A round first tries to compare
+ * each query as a whole. After an interruption it continues in {@link Slice}s, whose size adapts to the length of the
+ * sessions. Not stored. Loop only.
  */
 public final class AntiEntropyRound {
     private static final int WHOLE = Integer.MAX_VALUE;
@@ -21,7 +21,8 @@ public final class AntiEntropyRound {
     private static final int SLICE_DOCUMENTS_MAX = 16_384;
 
     /**
-     * One pass over a query: where it continues, how many differences it has found, and how many the pass before it.
+     * One pass over a query: the key at which it continues, the differences that it has found, and the differences that
+     * the previous pass found.
      */
     private record Pass(SortKey next, long found, long foundBefore) {
         static final Pass FIRST = new Pass(SortKey.START, 0, Long.MAX_VALUE);
@@ -39,12 +40,15 @@ public final class AntiEntropyRound {
         randomness.fill(copyOrder);
     }
 
-    /** By collection: the hash from which the copies that no query selects are still to be named. Mutable. */
+    /**
+     * Returns, by collection, the hash from which the copies that no query selects are still to be named. The caller
+     * may change the map.
+     */
     public Map<String, Long> copiesLeft() {
         return copiesLeft;
     }
 
-    /** The hash of {@link #copiesLeft}, which is the same in every session. */
+    /** Returns the hash function of {@link #copiesLeft}, which is the same in every session. */
     public ItemHash copyOrder() {
         return new ItemHash(copyOrder, copyOrder);
     }
@@ -57,7 +61,7 @@ public final class AntiEntropyRound {
         return passes.getOrDefault(query, Pass.FIRST).next.equals(SortKey.END);
     }
 
-    /** A session has lasted from one slice to the next. */
+    /** Returns to comparing whole queries, because a session has lasted from one slice to the next. */
     public void stopSlicing() {
         sliceDocuments = WHOLE;
         isComparing = false;

@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained
- * documents. A change is delivered when a server has it or, where it goes to no server, any remote peer. See
- * docs/reference/delivery.md.
+ * Tracks where this store's changes have arrived, so that EVICT retains only undelivered documents, and releases the
+ * retained copies. A change is delivered when a server has it. If its collection goes to no server, any remote peer is
+ * enough. See docs/reference/delivery.md.
  *
  * <p>Loop only, except the methods of {@link DeliveryStatus} and those marked "any thread".
  */
@@ -81,7 +81,7 @@ public final class Deliveries implements DeliveryStatus {
 
     private Runnable localListener = () -> {};
 
-    /** No later commit has left this store. Unlimited while there is a session. */
+    /** No commit after this one has left the store. It is {@link Long#MAX_VALUE} while there is a session. */
     private volatile long exposedUpTo;
 
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
@@ -100,8 +100,8 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /**
-     * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them
-     * through.
+     * A remote peer's acknowledgement of our changes up to a commit. It covers only the documents that the peer wanted
+     * and that our scopes let through.
      *
      * @param wanted callable by any thread
      */
@@ -125,7 +125,8 @@ public final class Deliveries implements DeliveryStatus {
             expectRemotePeer();
         }
         for (Acknowledgement row : saved) {
-            // What other peers wanted is not stored, so their acknowledgements prove nothing about a single document.
+            // The subscriptions of other peers are not stored, so only a server's acknowledgement proves anything after
+            // a restart.
             if (row.isFormerServer()) {
                 expectServer();
             } else if (row.isServer()) {
@@ -149,19 +150,19 @@ public final class Deliveries implements DeliveryStatus {
 
     // ---- who is expected to get the changes
 
-    /** Any thread. This store listens, dials or subscribes, so its changes are meant to sync. */
+    /** Notes that this store listens, dials or subscribes, so that its changes are meant to sync. Any thread. */
     public void expectRemotePeer() {
         expect(Destination.REMOTE_PEER);
     }
 
-    /** Any thread. This store has a server, even if it has not reached it yet. */
+    /** Notes that this store has a server, even if it has not reached that server yet. Any thread. */
     public void expectServer() {
         expect(Destination.SERVER);
     }
 
     /**
-     * Any thread. This store is a regional server's. Its devices count their changes as delivered, so it must pass
-     * those on too.
+     * Notes that this store belongs to a regional server. Its devices count their changes as delivered, so the store
+     * must pass those on too. Any thread.
      */
     public void expectUpstream() {
         expect(Destination.UPSTREAM);
@@ -175,7 +176,7 @@ public final class Deliveries implements DeliveryStatus {
         return least.compareTo(Objects.requireNonNull(destination.get())) <= 0;
     }
 
-    /** Whether what the remote peer acknowledges can count as delivered. */
+    /** Returns whether the remote peer's acknowledgements can make a change delivered. */
     private boolean deliversTo(RemotePeer remote) {
         return !isServer || remote.isUpstream();
     }
@@ -187,7 +188,8 @@ public final class Deliveries implements DeliveryStatus {
                         && former.of(each.getKey()) != SyncScope.LOCAL_PEER_ONLY);
         scopes = next;
         areScopesSet = true;
-        // Without stored scopes, those of an earlier acknowledgement stay unknown until the next one.
+        // If no scopes are stored, the scopes of an earlier acknowledgement stay unknown until the next
+        // acknowledgement.
         if (!isServer && knowsScopes()) {
             saveScopes();
         }
@@ -208,7 +210,7 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
-    /** The last session has ended, at this commit. */
+    /** Called when the last session has ended, with the newest commit at that time. */
     public void parted(long commit) {
         exposedUpTo = Math.min(exposedUpTo, commit);
     }
@@ -301,14 +303,14 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /**
-     * Must precede the peer's expiry, which drops its refusals: the acknowledgement alone would pass the refused
-     * changes.
+     * Drops the peer's acknowledgement. This must precede the peer's expiry, which drops its refusals: the
+     * acknowledgement alone would cover the refused changes too.
      */
     public void dropReceipt(PeerKey peer) {
         receipts.remove(peer);
     }
 
-    /** Drops the receipts that are older than this, except those of servers. */
+    /** Drops the acknowledgements that are older than this, except those of servers. */
     public void expire(long keptMs) {
         long endMs = clock.wallMs() - keptMs;
         receipts.values().removeIf(receipt -> !receipt.isServer && receipt.wallMs <= endMs);
@@ -326,8 +328,8 @@ public final class Deliveries implements DeliveryStatus {
         return expects(Destination.UPSTREAM);
     }
 
-    // An acknowledgement also passes the documents that are set aside. They are listed before it arrives, so read the
-    // receipt first.
+    // An acknowledgement also passes the documents that are set aside. They are listed before the acknowledgement
+    // arrives, so this method reads the acknowledgement first and the list second.
 
     @Override
     public boolean isSettled(Record record, long commit) {
@@ -443,12 +445,15 @@ public final class Deliveries implements DeliveryStatus {
         keeping = policy;
     }
 
-    /** Sets who gets the calls of {@link #onRollback} that concern a server. */
+    /** Sets the listener for those calls of {@link #onRollback} that concern a server. */
     public void whenRolledBack(ObjLongConsumer<PeerKey> listener) {
         rollbackListener = listener;
     }
 
-    /** The remote peer has shown that it may lack our commits after this one, although it has acknowledged them. */
+    /**
+     * Called when the remote peer has shown that it may lack our commits after {@code intactUpTo}, although it has
+     * acknowledged them.
+     */
     public void onRollback(RemotePeer remote, long intactUpTo) {
         if (remote.isServer()) {
             rollbackListener.accept(remote.peerKey(), intactUpTo);

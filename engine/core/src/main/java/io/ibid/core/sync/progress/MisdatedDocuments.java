@@ -47,7 +47,9 @@ public final class MisdatedDocuments {
     private final Predicate<PeerKey> isConnected;
     private final CoalescingTimer poll;
 
-    /** Bounded, because it holds only documents that are set aside. */
+    /**
+     * The documents that wait to be redated. The map is bounded, because it holds only documents that are set aside.
+     */
     private final SortedMap<DocumentKey, Times> refused = new TreeMap<>();
 
     public MisdatedDocuments(
@@ -60,7 +62,7 @@ public final class MisdatedDocuments {
         this.poll = new CoalescingTimer(env.timers(), this::poll);
     }
 
-    /** A remote peer has refused these documents for their timestamps. */
+    /** Called when a remote peer has refused these documents for their timestamps. */
     public void onRefused(List<Message.Refusal> refusals) {
         try (Published now = published.get()) {
             for (Message.Refusal refusal : refusals) {
@@ -118,7 +120,10 @@ public final class MisdatedDocuments {
         return true;
     }
 
-    /** Each decision removes the documents of one commit from the map. */
+    /**
+     * Redates the documents in as many commits as needed. Each decision removes the documents of its commit from the
+     * map.
+     */
     private void redate(SortedMap<DocumentKey, Long> due) {
         if (due.isEmpty()) {
             return;

@@ -56,15 +56,15 @@ public final class PeerProgress {
     private boolean hasResumedWithoutToken;
 
     /**
-     * The commit up to which the peer has all that it may have under the current filter, except set-aside documents. It
-     * is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
+     * The commit up to which the peer has every document that the current filter lets through, except set-aside
+     * documents. It is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
      */
     private long delivered;
 
-    /** Where the lanes stood when the last session of this process closed; empty if unknown. */
+    /** The positions of the lanes when the last session of this process closed; empty if unknown. */
     private List<LanePosition> lastLanes = List.of();
 
-    /** The peer as that session knew it; null if there was none. */
+    /** The peer's login and subscriptions in that session; null if there was no session. */
     private @Nullable Recipient lastRecipient;
 
     /** Whether the last session of this process ended with nothing to send or to acknowledge. */
@@ -78,7 +78,7 @@ public final class PeerProgress {
     /** The wall time of the last unit with content in a closed session; 0 for never. */
     private long lastReceivedMs;
 
-    /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
+    /** How many sessions in a row have begun a reconciliation and received nothing by it. Not stored. */
     private int interruptedReconciliations;
 
     /**
@@ -111,7 +111,7 @@ public final class PeerProgress {
         this.registry = registry;
         this.key = key;
         this.storeId = storeId;
-        // Stored with the resume token, so it survives a crash that loses the row.
+        // The number is stored with the resume token, so it survives a crash that loses the row.
         this.lastReport = Acknowledgement.lastRefusalReport(now.image(), key.bytes());
     }
 
@@ -144,7 +144,7 @@ public final class PeerProgress {
 
     void onHello(RemotePeer remote) {
         if (!storeId.equals(remote.storeId())) {
-            // The peer was restored, and may have lost what its former store had.
+            // The peer was restored, and may have lost documents that its former store had.
             storeId = remote.storeId();
             acknowledged = 0;
             delivered = 0;
@@ -166,7 +166,7 @@ public final class PeerProgress {
         markSeen();
     }
 
-    /** The peer is in a session now. */
+    /** Records that the peer is in a session now. */
     public void markSeen() {
         if (clockOffsetMs != UNKNOWN_OFFSET) {
             setAside = setAside.withClock(registry.clock().monotonicMs() + clockOffsetMs);
@@ -203,7 +203,7 @@ public final class PeerProgress {
 
     /**
      * Returns whether the peer has been absent since the cutoff. Our clock may have been wrong at the last session, so
-     * the peer's clock gets a say, and a last session in the future counts from now.
+     * the peer's clock is consulted too, and a last session that lies in the future counts from now.
      */
     boolean checkExpired(long cutoffMs, long nowMs) {
         if (lastSeenMs > nowMs) {
@@ -217,10 +217,11 @@ public final class PeerProgress {
     // ---- outgoing
 
     /**
-     * The peer has our changes up to the commit. Ignored from a half-open session with a store that a restore has
-     * replaced.
+     * Records that the peer has our changes up to the commit. Ignores a half-open session with a store that a restore
+     * has replaced.
      *
-     * @param isDelivered whether it has all that it may have now, and not only what an earlier filter let through
+     * @param isDelivered whether the peer has all documents that it may have now, and not only those that an earlier
+     *     filter let through
      */
     public void acknowledge(RemotePeer remote, long commit, boolean isDelivered) {
         if (commit < 0 || !key.equals(remote.peerKey())) {
@@ -237,9 +238,9 @@ public final class PeerProgress {
     }
 
     /**
-     * Notes the commit of a RESUME, and returns whether it is behind what the remote peer has acknowledged. Of several
-     * in a row without a token only the first counts: a peer with many evictions keeps dropping its token, and would
-     * get the same copies in every session.
+     * Notes the commit of a RESUME, and returns whether it is behind the remote peer's last acknowledgement. If several
+     * RESUMEs in a row have no token, only the first counts. A peer with many evictions keeps dropping its token, and
+     * would otherwise get the same copies in every session.
      */
     public boolean mayHaveRolledBack(long resumedCommit) {
         boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;
@@ -253,7 +254,8 @@ public final class PeerProgress {
     }
 
     /**
-     * The commit that users see as synced: the peer has all our changes up to it that it subscribes to and may have.
+     * Returns the commit that users see as synced. Up to it, the peer has all our changes that it subscribes to and may
+     * read.
      */
     public long syncedUpTo() {
         return Math.min(acknowledged, setAside.outgoing().leastMark());
@@ -268,8 +270,8 @@ public final class PeerProgress {
     }
 
     /**
-     * Where the next session's lanes would start: unacknowledged changes are sent again. Empty if the peer's
-     * subscriptions are unknown.
+     * Returns where the next session's lanes would start, given that unacknowledged changes are sent again. The list is
+     * empty if the peer's subscriptions are unknown.
      */
     public List<LanePosition> resumePositions() {
         if (lastLanes.isEmpty() && isServer) {
@@ -291,7 +293,7 @@ public final class PeerProgress {
         return registry.tokens().of(remote.storeId());
     }
 
-    /** @param token must be true of what is durable here; null if the sender has voided it */
+    /** @param token must not be ahead of the durable data; null if the sender has rejected the token */
     public void setToken(RemotePeer remote, @Nullable ResumeToken token) {
         if (token == null) {
             registry.tokens().remove(remote.storeId());

@@ -50,8 +50,8 @@ public final class PeerRegistry {
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
 
     /**
-     * The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every
-     * level.
+     * The same peers in a hash map. Each event of a session looks one up, and a search in a tree of thousands misses
+     * the processor's cache at every level.
      */
     private final Map<PeerKey, PeerProgress> byHash = new LinkedHashMap<>();
 
@@ -164,10 +164,11 @@ public final class PeerRegistry {
         return setAside;
     }
 
-    /** A commit may have evicted set-aside documents, or brought refused ones. */
+    /** Updates the set-aside documents, because a commit may have evicted some or brought refused ones. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
-            // After a crash, only the stored acknowledgement shows that a server has lost what was evicted here.
+            // After a crash, only the stored acknowledgement shows that a server has lost a document that was evicted
+            // here.
             save(PeerProgress::isServer);
         }
         if (commit.evicts() || commit.origin() != null) {
@@ -175,7 +176,10 @@ public final class PeerRegistry {
         }
     }
 
-    /** These tombstones were purged, which makes no commit. */
+    /**
+     * Removes purged tombstones from the set-aside documents. A purge makes no commit, so {@link #onCommit} does not
+     * see it.
+     */
     public void onPurged(List<DocumentKey> tombstones) {
         forEachWithSetAside(peer -> peer.setSetAside(
                 peer.setAside().withOutgoing(peer.setAside().outgoing().without(tombstones))));
@@ -195,7 +199,7 @@ public final class PeerRegistry {
 
     // ---- status rows
 
-    /** Has the next refresh of the status rebuild this peer's rows. Does not schedule one. */
+    /** Marks this peer's rows for the next refresh of the status. Does not schedule a refresh. */
     public void invalidateStatus(PeerKey peer) {
         staleStatus.add(peer);
     }
@@ -211,9 +215,12 @@ public final class PeerRegistry {
         return stale;
     }
 
-    // ---- questions about all peers
+    // facts about all peers
 
-    /** The commit up to which some server has confirmed to this process all that goes to servers; 0 for none. */
+    /**
+     * Returns the commit up to which some server has confirmed, to this process, every change that goes to servers; 0
+     * for none.
+     */
     public long serverHas() {
         return byKey.values().stream()
                 .filter(PeerProgress::isServer)
@@ -323,8 +330,9 @@ public final class PeerRegistry {
     // ---- saving
 
     /**
-     * For a process that usually ends without closing its database, such as a web page. After a restart, the changes
-     * since the last stored acknowledgement count as undelivered until the next session.
+     * Saves each acknowledgement within a moment, for a process that usually ends without closing its database, such as
+     * a web page. After a restart, the changes since the last stored acknowledgement count as undelivered until the
+     * next session.
      */
     public void saveAcknowledgementsPromptly() {
         savesAcknowledgementsPromptly = true;

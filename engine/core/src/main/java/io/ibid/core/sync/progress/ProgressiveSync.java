@@ -48,7 +48,8 @@ public final class ProgressiveSync {
     private Phase phase = new Phase.Inactive();
 
     /**
-     * @param storage defers its merges meanwhile, or it would rewrite the earlier batches again and again
+     * @param storage defers its merges during a progressive sync, or it would rewrite the earlier batches again and
+     *     again
      * @param onEnd called when units need not be withheld any longer
      */
     public ProgressiveSync(Timers timers, Storage storage, Runnable onEnd) {
@@ -94,7 +95,10 @@ public final class ProgressiveSync {
         }
     }
 
-    /** The sender was restored. Its new store will send the queries again, so the wait continues for that one. */
+    /**
+     * Called when the sender was restored. Its new store will send the queries again, so the wait continues for the new
+     * store.
+     */
     public void onReplaced(StoreId former, StoreId successor) {
         onDisconnected(former);
         if (phase instanceof Phase.AwaitingSender(StoreId sender, Timers.Timer timeout) && sender.equals(former)) {
@@ -102,7 +106,7 @@ public final class ProgressiveSync {
         }
     }
 
-    /** The backfill is complete or cancelled, or its sender has stayed away. */
+    /** Ends the progressive sync, because the backfill is complete or cancelled, or its sender has stayed away. */
     public void end(StoreId from) {
         if (from.equals(phase.sender())) {
             transitionTo(new Phase.Inactive());
@@ -124,7 +128,9 @@ public final class ProgressiveSync {
         return from.equals(phase.sender()) ? new TreeSet<>(queries) : new TreeSet<>();
     }
 
-    /** Whether what the query selects may be out of causal order, even if another sender has completed it. */
+    /**
+     * Returns whether the query's documents may be out of causal order, even if another sender has completed the query.
+     */
     public boolean includes(QueryKey query) {
         return queries.contains(query);
     }

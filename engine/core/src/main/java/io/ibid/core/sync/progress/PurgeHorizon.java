@@ -18,7 +18,7 @@ import java.util.List;
 record PurgeHorizon(
         long delivered, long serverHas, List<SetAsideList> refusedByServers, SetAsideIndex setAside, SyncScopes scopes)
         implements Reaper.Guard {
-    /** This store has never connected to a server. */
+    /** In place of a server's commit: this store has never connected to a server. */
     static final long NO_SERVER = Long.MAX_VALUE;
 
     @Override

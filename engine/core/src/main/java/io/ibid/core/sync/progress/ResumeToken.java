@@ -70,7 +70,7 @@ public record ResumeToken(
      */
     public record ParkedPosition(long commit, int chain, long tag, long untilMs) {}
 
-    /** Written only while the evictions of one commit are reported in part. */
+    /** The format of a token whose sender knows only some of the evictions of one commit. */
     private static final int FORMAT_WITH_EVICTED_DOCUMENT = 6;
 
     private static final int FORMAT = 5;
@@ -257,7 +257,7 @@ public record ResumeToken(
             }
         }
         nowParked.keySet().removeAll(nowComplete);
-        // A clock that was set back must not keep them for longer.
+        // A clock that was set back must not keep a parked query for longer.
         nowParked
                 .values()
                 .removeIf(position -> SyncThreshold.PARKED_QUERY_MS.observe(position.untilMs() <= nowMs)
@@ -289,10 +289,7 @@ public record ResumeToken(
         return new ResumeToken(commit, chain, unreported, new TreeSet<>(), tags, parked, comparedMs, partial);
     }
 
-    /**
-     * Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted
-     * documents.
-     */
+    /** Drops the parked queries and the checkpoint of a partial backfill, because they may cover evicted documents. */
     public ResumeToken withoutParked() {
         Partial restarted = partial == null ? null : new Partial(partial.queries(), null, partial.tags());
         return new ResumeToken(commit, chain, unreported, complete, tags, new TreeMap<>(), comparedMs, restarted);
@@ -309,8 +306,8 @@ public record ResumeToken(
     }
 
     /**
-     * A token for the store that replaces this one's sender. It has no position, and says only that these queries are
-     * partly visible.
+     * Returns a token for the store that replaces this token's sender. It has no position, and records only that these
+     * queries are partly visible.
      */
     public ResumeToken forSuccessor(SortedSet<QueryKey> partlyVisible) {
         Partial backfill = new Partial(partlyVisible, null, Message.NO_TAGS);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 
 /**
  * Gives the store a new id when a remote peer proves that another history has the same id. The proof may be forged, so
- * renewals are at least {@link SyncThreshold#STORE_RENEWAL_PAUSE_MS} apart. An honest peer has no second proof, because
- * the new id has no history yet. Loop only.
+ * renewals are at least {@link SyncThreshold#STORE_RENEWAL_PAUSE_MS} apart. That delays no honest peer, which cannot
+ * have a second proof while the new id has no history. Loop only.
  */
 public final class StoreIdRenewal {
     private static final Logger log = Logs.of(StoreIdRenewal.class);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenCache {
     private final Map<StoreId, ResumeToken> byStore = new LinkedHashMap<>();
 
-    /** In how many of the tokens each query is complete. */
+    /** For each query, the number of tokens in which it is complete. */
     private final NavigableMap<QueryKey, Integer> completions = new TreeMap<>();
     /** The queries that were complete in a token that is gone. The application still relies on their order. */
     private final SortedSet<QueryKey> onceComplete = new TreeSet<>();
@@ -61,7 +61,7 @@ public final class TokenCache {
         return completions.containsKey(query) || onceComplete.contains(query);
     }
 
-    /** Forgets that cancelled queries were once complete. */
+    /** Keeps only the subscribed queries among those that were once complete. */
     public void retainOnceComplete(Predicate<QueryKey> isSubscribed) {
         onceComplete.removeIf(isSubscribed.negate());
     }

@@ -3,8 +3,8 @@ package io.ibid.core.sync.progress;
 import io.ibid.core.env.Link;
 
 /**
- * Counts what all sessions have exchanged since the database was opened. The counts outlive sessions and expired peers.
- * Loop only.
+ * Counts the documents and bytes that all sessions have exchanged since the database was opened. The counts outlive
+ * sessions and expired peers. Loop only.
  */
 public final class Traffic {
     private long sentDocuments;

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which documents this database accepts besides those that it holds: the ones that its subscriptions select,
- * and on a server all. So no remote peer can push what was not requested. Built on the loop, and read under the write
- * lock.
+ * and on a server all. So no remote peer can push a document that was not requested. Built on the loop, and read under
+ * the write lock.
  */
 final class AcceptancePolicy implements Reception {
     private final Access access;
@@ -124,8 +124,8 @@ final class AcceptancePolicy implements Reception {
     }
 
     /**
-     * A peer that uses logins may relay what a restricted peer wrote. Any other that reads everything cannot be asked
-     * to vouch.
+     * A peer that uses logins may relay the writes of a restricted peer, so its references need a confirmation. A peer
+     * without logins cannot be asked for one, and is trusted if it may read everything.
      */
     @Override
     public boolean trustsReferences() {

@@ -19,7 +19,10 @@ final class AntiEntropy {
     /** The jitter is this fraction of the interval, so that peers that started together do not reconcile together. */
     private static final int INTERVAL_PER_JITTER = 24;
 
-    /** An overdue round lets the first session catch up. Later ones may be shorter than that, and start it at once. */
+    /**
+     * An overdue round waits this long, so that the first session can catch up. Later sessions may be shorter than
+     * this, and start the round at once.
+     */
     private static final long DELAY_MS_MIN = 10_000;
 
     private static final long UNSCHEDULED = Long.MAX_VALUE;
@@ -32,7 +35,7 @@ final class AntiEntropy {
     /** The collections that the latest round of this session has covered. */
     private final Set<String> covered = new TreeSet<>();
 
-    /** On the monotonic clock. */
+    /** When the next round is due, on the monotonic clock. */
     private long dueMs = UNSCHEDULED;
 
     AntiEntropy(
@@ -122,8 +125,8 @@ final class AntiEntropy {
     }
 
     /**
-     * A sender compares a query at most once an hour in one session. So an unfinished round continues then, or in the
-     * next session.
+     * Ends the round, or pauses it if work is left. A sender compares a query at most once an hour in one session, so a
+     * paused round continues after that hour or in the next session.
      */
     private void endOrPause(List<Long> complete, Runnable onEnded) {
         if (complete.stream().anyMatch(id -> context.antiEntropy().hasStarted(keyOf(id)) && hasWorkLeft(id))) {
@@ -145,7 +148,7 @@ final class AntiEntropy {
         return queries.keysOf(List.of(id)).first();
     }
 
-    /** The empty string for a server's query for all collections. */
+    /** Returns the query's collection, or the empty string for a server's query for all collections. */
     private String collectionOf(long id) {
         SubscriptionQuery query = queries.query(id);
         return query == null ? "" : query.collection();

@@ -28,10 +28,16 @@ final class BackfillPrecedence {
     private final Group group;
     private final LocalSubscriptions subscriptions;
 
-    /** By id. Keys are costly to compare, so only a session that may wait looks them up. */
+    /**
+     * The ids of the queries on open backfills. Their keys are costly to compare, so only a session that may wait looks
+     * those up.
+     */
     private final Supplier<Set<Long>> openQueries;
 
-    /** Kept until the unit is applied, although its CUT closes the lane. */
+    /**
+     * The queries that this session is delivering. They stay here until the unit is applied, although its CUT closes
+     * the lane.
+     */
     private Set<Long> runningQueries = Collections.emptySet();
 
     private long progressMs;
@@ -47,14 +53,17 @@ final class BackfillPrecedence {
     void onLaneOpened(long estimatedBytes) {
         boolean mayWait = context.session().profile() == LinkProfile.BLUETOOTH_LE
                 && TransportThreshold.PARALLEL_BACKFILL_BYTES.isExceededBy(estimatedBytes);
-        // Queries are reconciled in order, so a small backfill ends the wait of those before it.
+        // Queries are reconciled in order, so a small backfill also ends the wait of the backfills before it.
         waitsUntilMs = mayWait ? context.monotonicMs() + estimatedBytes / SLOWEST_BYTES_PER_MS : Long.MIN_VALUE;
         if (!runningQueries.isEmpty()) {
             runningQueries = openQueries.get();
         }
     }
 
-    /** A session that has begun never waits, so no two wait for each other. */
+    /**
+     * Returns whether the backfill must wait. A session that has begun never waits, so no two sessions wait for each
+     * other.
+     */
     boolean mustWait() {
         return context.monotonicMs() < waitsUntilMs
                 && !group.running.contains(this)
@@ -77,7 +86,7 @@ final class BackfillPrecedence {
         }
     }
 
-    /** The session's backfills are applied, or it has ended. */
+    /** Called when the session's backfills are applied, or the session has ended. */
     void leave() {
         runningQueries = Collections.emptySet();
         group.running.remove(this);

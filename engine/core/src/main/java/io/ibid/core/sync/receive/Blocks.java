@@ -73,8 +73,8 @@ final class Blocks {
     }
 
     /**
-     * @param spill gives the batch that the caller writes to the scratch storage, should the session's memory be used
-     *     up
+     * @param spill returns the batch that the caller writes to the scratch storage; called if the session's memory is
+     *     used up
      */
     void add(byte[] block, Supplier<Batch> spill) {
         if (owners != 1 || isSaved()) {
@@ -115,7 +115,7 @@ final class Blocks {
         owners++;
     }
 
-    /** The last owner frees the memory, the quota and the entries in both storages. */
+    /** Releases one owner's share. The last owner frees the memory, the quota and the entries in both storages. */
     void release() {
         if (--owners < 0) {
             throw new AssertionError("the staged blocks " + id + " were released once too often");

@@ -38,8 +38,8 @@ final class CheckpointOffers {
     private final Map<Integer, Offer> offers = new TreeMap<>();
 
     /**
-     * @param queryIds as they were offered, since the response names them even if they were cancelled; empty for the
-     *     live lane
+     * @param queryIds the ids as they were offered, since the response names them even if they were cancelled; empty
+     *     for the live lane
      */
     private record Offer(InterruptedLane lane, List<Long> queryIds) {}
 
@@ -122,8 +122,8 @@ final class CheckpointOffers {
     }
 
     /**
-     * Returns what the lane resumes, or null if it starts from the beginning. Discards all other offers for its
-     * queries.
+     * Returns the interrupted lane that the opened lane resumes, or null if it starts from the beginning. Discards all
+     * other offers for its queries.
      */
     @Nullable
     InterruptedLane takeAccepted(Message.ResumeOk ok) {
@@ -152,8 +152,8 @@ final class CheckpointOffers {
     }
 
     /**
-     * The sender has answered RESUME before its first CUT. It never names an offer whose remaining queries the resume
-     * token covers.
+     * Discards the remaining offers at a CUT, by which time the sender has responded to RESUME. The sender never names
+     * an offer whose remaining queries the resume token covers.
      */
     void discardUnanswered() {
         offers.values().forEach(offer -> offer.lane.discard());

@@ -5,8 +5,8 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * The credit of one lane: the sender may be one window ahead of what is staged. All counts are totals over the session.
- * Loop only.
+ * The credit of one lane: the sender may be one window ahead of the staged bytes. All counts are totals over the
+ * session. Loop only.
  */
 final class CreditWindow {
     private final long windowBytes;
@@ -30,7 +30,7 @@ final class CreditWindow {
         }
     }
 
-    /** So many received bytes are staged, in memory or in the scratch storage. */
+    /** Counts so many received bytes as staged, in memory or in the scratch storage. */
     void release(long bytes) {
         staged += bytes;
         if (staged > received) {

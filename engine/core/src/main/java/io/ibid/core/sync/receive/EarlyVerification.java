@@ -58,7 +58,7 @@ final class EarlyVerification {
                 });
     }
 
-    /** Off the loop. A version that is stored already needs no check. */
+    /** Runs off the loop. A version that is stored already needs no check. */
     private boolean verify(Message.Entry entry, Published snapshot, List<PeerKey> authorities) {
         Record stored = snapshot.record(entry.key());
         VersionSignature signature = entry.signature();

@@ -76,7 +76,7 @@ final class EvictionReporter {
                                         .commit(),
                                 key))
                         .toList();
-        // A list that was cut short must stay too long.
+        // A truncated list must still exceed the limit, so it is not filtered.
         return all.size() > SyncThreshold.RESUME_EVICTIONS.value()
                 ? all
                 : all.stream().filter(eviction -> eviction.compareTo(from) >= 0).toList();
@@ -121,7 +121,10 @@ final class EvictionReporter {
         return page;
     }
 
-    /** A sender of an earlier release sends no CUT merely to confirm evictions. */
+    /**
+     * Returns whether the backlog is sent in pages. A sender of an earlier release sends no CUT merely to confirm
+     * evictions, so it gets all at once.
+     */
     private boolean isPaged() {
         return context.remote().resumesTransfers();
     }
@@ -198,7 +201,7 @@ final class EvictionReporter {
         return unconfirmed.size();
     }
 
-    /** A copy of the evictions that a sender does not know if it has read up to this FORGET. */
+    /** Returns a copy of the evictions that a sender does not know if it has read up to this FORGET. */
     Set<DocumentKey> unconfirmedAt(long forgetSeen) {
         Set<DocumentKey> keys = new TreeSet<>();
         unconfirmed.forEach((key, eviction) -> {
@@ -220,7 +223,7 @@ final class EvictionReporter {
         return first;
     }
 
-    /** A unit was applied whose sender had read up to this FORGET. */
+    /** Called when a unit was applied whose sender had read up to this FORGET. */
     void confirm(long forgetSeen) {
         confirmedForget = forgetSeen;
         unconfirmed.values().removeIf(eviction -> eviction.forget <= forgetSeen);

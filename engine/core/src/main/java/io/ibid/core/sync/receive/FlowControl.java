@@ -28,7 +28,7 @@ final class FlowControl {
     private final StagingQuota quota;
     private final EarlyVerification verification;
 
-    /** Since when the live lane has taken space of a full quota without a CUT, on the monotonic clock. */
+    /** The monotonic time since which the live lane has occupied a full quota without a CUT. */
     private long hoggingSinceMs = NOT_HOGGING;
 
     private boolean hasLoggedPause;
@@ -101,20 +101,22 @@ final class FlowControl {
         SyncConfig config = context.config();
         long staged = lanes.liveBytes();
         long nowMs = context.monotonicMs();
-        // One credit window is too little to blame, and behind a pending CUT the sender waits for us.
+        // A lane that holds only one credit window is not to blame. Nor is a lane behind a pending CUT, where the
+        // sender waits for us.
         boolean isHogging = quota.isFull() && staged > config.creditBytes() && !unit.hasPendingCut();
         hoggingSinceMs = isHogging ? Math.min(hoggingSinceMs, nowMs) : NOT_HOGGING;
         return staged > config.stagingBytesMax() || (isHogging && quota.mustGiveWay(hoggingSinceMs, nowMs));
     }
 
-    /** The sender breaks no rule: it cannot know this peer's setting. */
+    /** Ends the session without a penalty. The sender has broken no rule, since it cannot know this peer's setting. */
     private void disconnect() {
         String cause = "a unit of more than " + lanes.liveBytes() + " bytes cannot be staged: staging_bytes_max allows "
                 + context.config().stagingBytesMax() + " for all remote peers; raise it";
         log.warn("Disconnecting {}: {}", context.remote().peerKey(), cause);
         context.reportError(cause);
         context.session().fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
-        // Resumed, the unit would overflow again. Sent anew it may fit, since it holds only the latest versions.
+        // A resumed unit would overflow again. A unit that is sent anew may fit, since it holds only the latest
+        // versions.
         context.registry().interrupted().discard(context.sender());
     }
 

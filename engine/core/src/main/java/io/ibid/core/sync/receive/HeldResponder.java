@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 
 /**
  * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two
- * units, one request at a time. We respond to ASK with a filter of all that we hold, or, if the sender's candidates are
- * fewer, ask for their LIST and respond with the hits. Loop only.
+ * units, one request at a time. We respond to ASK with a filter of all documents that we hold. If the sender has fewer
+ * candidates than that, we request their LIST instead, and respond with the hits. Loop only.
  */
 final class HeldResponder {
     /**
@@ -178,8 +178,8 @@ final class HeldResponder {
         }
 
         /**
-         * A filter of another size has other false positives, and the sender's runs would then differ from the staged
-         * ones. So the size of a resumed transfer's filter grows in steps of at most a quarter.
+         * Rounds the size of a resumed transfer's filter up, in steps of at most a quarter. A filter of another size
+         * has other false positives, and the sender's runs would then differ from the staged ones.
          */
         private static int steadySize(int members) {
             int step = Math.max(1, Integer.highestOneBit(members) / 4);

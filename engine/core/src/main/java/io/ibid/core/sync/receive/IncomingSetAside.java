@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The receiver's half of setting documents aside during one session: lists what we have refused, reports it to the
- * sender, and knows when a retry can succeed.
+ * The receiver's half of setting documents aside during one session. It lists the documents that we have refused,
+ * reports them to the sender, and knows when a retry can succeed.
  *
  * <p>Reports are numbered, and the number is on disk no later than the resume token that passes the refused changes. So
  * a sender that has missed a report notices that in its next session. Loop only.
@@ -65,8 +65,9 @@ final class IncomingSetAside {
     }
 
     /**
-     * Returns whether this is the first session with reports after sessions without. The sender counts what we refused
-     * in those as delivered, and only a reconciliation brings it again. Called once in a session.
+     * Returns whether this is the first session with reports after sessions without them. The sender counts the changes
+     * that we refused in those sessions as delivered, and only a reconciliation brings them again. Called once in a
+     * session.
      */
     boolean takeUnreported() {
         boolean wasUnreported = progress.setAside().wasUnreported();
@@ -79,7 +80,7 @@ final class IncomingSetAside {
         return progress.lastReport() + 1;
     }
 
-    /** Stores the number of a report. Any thread. */
+    /** Returns the write that stores the number of a report. Any thread. */
     static SidePut reportPut(RemotePeer remote, long report) {
         return Acknowledgement.refusalReport(remote.peerKey().bytes(), report);
     }
@@ -89,7 +90,8 @@ final class IncomingSetAside {
     }
 
     /**
-     * A unit was applied without these changes. Called before its ACK, and also when the session has ended meanwhile.
+     * Lists and reports the changes that were left out of an applied unit. Called before the unit's ACK, and also when
+     * the session has ended meanwhile.
      */
     void report(Refusals refusals, long report) {
         if (refusals.isEmpty()) {

@@ -8,13 +8,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * What we have of a lane whose session ended before it was applied. {@link CheckpointOffers} describes how it resumes.
+ * The remains of a lane whose session ended before the lane was applied. {@link CheckpointOffers} describes how it
+ * resumes.
  *
  * @param segments the changes that were received and not applied
  * @param checkpoint how far the sender had come, counting the changes that were applied progressively
  * @param tags the sender's filter tags at the checkpoint
  * @param needed documents before the checkpoint that a NEED has requested again
- * @param tokenCommit of the live lane, the commit of the resume token that its changes follow; 0 for a backfill
+ * @param tokenCommit for the live lane, the commit of the resume token that its changes follow; 0 for a backfill
  */
 record InterruptedLane(
         SortedSet<QueryKey> queries,
@@ -28,7 +29,7 @@ record InterruptedLane(
         return tokenCommit != 0;
     }
 
-    /** The same backfill as one that no session resumes. */
+    /** Returns this backfill without its queries, so that no session resumes it. */
     InterruptedLane withoutQueries() {
         return new InterruptedLane(Collections.emptySortedSet(), segments, checkpoint, tags, needed, tokenCommit);
     }

@@ -32,9 +32,9 @@ record InterruptedTransfer(PeerKey peer, @Nullable Grant grant, List<Interrupted
     }
 
     /**
-     * Discards what must not pass to the next session, under whose rights it would be applied. A lane needs the same
-     * user and rights. A segment may also pass to another login of the same peer, but not to another peer: its hash
-     * does not cover its values.
+     * Discards the changes that must not pass to the next session, under whose rights they would be applied. A lane
+     * needs the same user and rights. A segment may also pass to another login of the same peer, but not to another
+     * peer, because its hash does not cover its values.
      */
     InterruptedTransfer passedTo(RemotePeer next) {
         if (grant != null

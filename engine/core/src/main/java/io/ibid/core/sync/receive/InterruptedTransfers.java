@@ -32,7 +32,7 @@ final class InterruptedTransfers {
         }
     }
 
-    /** Whether nothing that is kept for the sender waits for a write to the scratch storage. */
+    /** Returns whether all changes that are kept for the sender have reached the scratch storage. */
     boolean isFlushed(StoreId sender) {
         Kept kept = bySender.get(sender);
         return kept == null || kept.transfer.isFlushed();
@@ -63,7 +63,8 @@ final class InterruptedTransfers {
     }
 
     /**
-     * Discards what the peer has sent under other store ids. A crash may have lost the record that those were its own.
+     * Discards the transfers that the peer has sent under other store ids. A crash may have lost the record that those
+     * ids were the peer's.
      */
     void discardFormerStores(RemotePeer remote) {
         bySender.entrySet().stream()

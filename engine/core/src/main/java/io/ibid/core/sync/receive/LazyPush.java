@@ -51,7 +51,7 @@ final class LazyPush {
     private long eagerMs = EAGER_MS_MIN;
     private long eagerUntilMs;
 
-    /** Lets a timer notice that its unit is acknowledged. */
+    /** The number of acknowledged units, by which a timer notices that its unit no longer waits. */
     private long acknowledgedUnits;
 
     /** Whether the current unit has needed a change while the session was lazy. */
@@ -90,7 +90,8 @@ final class LazyPush {
     }
 
     /**
-     * The unit builds on changes that we lack. Returns whether it waits for other peers; if not, the caller sends NEED.
+     * Called when the unit builds on changes that we lack. Returns whether the unit waits for other peers; if not, the
+     * caller sends NEED.
      */
     boolean tryWait() {
         if (mode == Mode.LAZY && wait != Wait.OVER) {
@@ -147,7 +148,7 @@ final class LazyPush {
         context.session().send(new Message.Mode(next == Mode.LAZY));
     }
 
-    /** When the last eager session ends, all lazy ones turn eager. */
+    /** Leaves the group. When the last eager session ends, all lazy ones turn eager. */
     void close() {
         group.lazy.remove(this);
         if (group.eager.remove(this) && group.eager.isEmpty()) {

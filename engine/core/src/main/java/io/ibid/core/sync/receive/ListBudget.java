@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Limits the documents or queries in the list of one message. The first item always fits. */
 final class ListBudget {
-    /** The most that one entry of a version vector takes. */
+    /** The most bytes that one entry of a version vector takes. */
     static final int BYTES_PER_ACTOR = 26;
 
     /** The size of a list that even a short session carries. */

@@ -131,7 +131,7 @@ final class LocalSubscriptions {
         return added;
     }
 
-    /** Those of the queries that are in the current revision. */
+    /** Returns those of the queries that are in the current revision. */
     List<SubscriptionQuery> alreadySent(List<SubscriptionQuery> queries) {
         SortedSet<QueryKey> sent = wantedAt(revision, Collections.emptySortedSet());
         return queries.stream()
@@ -140,8 +140,8 @@ final class LocalSubscriptions {
     }
 
     /**
-     * The queries that a revision held and that are still wanted. Changes for cancelled queries are not accepted, so no
-     * CUT advances those.
+     * Returns the queries that a revision held and that are still wanted. Changes for cancelled queries are not
+     * accepted, so no CUT advances those.
      */
     SortedSet<QueryKey> wantedAt(long someRevision, SortedSet<Long> exceptIds) {
         SortedSet<QueryKey> keys = new TreeSet<>();

@@ -75,7 +75,7 @@ final class ProgressiveApplier {
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.isProgressive()
                     && lane.staging().bytes() >= batchBytesMin
-                    // The token has capacity for one progressive backfill.
+                    // The token can record only one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
                     && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
                 List<Segment> batch = lane.staging().takeReadUpTo(liveLaneCommit());
@@ -107,8 +107,8 @@ final class ProgressiveApplier {
     }
 
     /**
-     * False if another sender has completed a query that this session has not, or an earlier session has or may be
-     * about to.
+     * Returns false if another sender has completed a query that this session has not, or if an earlier session has
+     * completed one or may be about to.
      */
     private boolean weakensNoCompleteQuery() {
         SortedSet<QueryKey> incomplete = queries.keys(context.wanted());
@@ -144,7 +144,7 @@ final class ProgressiveApplier {
             }
             context.session().event(() -> {
                 if (!isApplied) {
-                    // Mostly, a delta builds on a later part of the backfill or on the live lane.
+                    // The usual cause is a delta that builds on a later part of the backfill or on the live lane.
                     lanes.restage(lane, batch);
                 }
                 applyNextBatch();

@@ -35,12 +35,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what we lack of one query. Each step runs only if the one before has found a difference:
+ * Finds the documents of one query that we lack. Each step runs only if the step before it has found a difference:
  *
  * <ol>
- *   <li>OPEN carries a fingerprint of all that the query selects here. Equal sets cost about twenty bytes.
- *   <li>RANGES and REPLIES narrow the difference down to single documents.
- *   <li>WANT names the documents that differ, with our version of each.
+ * <li>OPEN carries a fingerprint of all documents that the query selects here. Equal sets cost about twenty bytes.
+ * <li>RANGES and REPLIES narrow the difference down to single documents.
+ * <li>WANT names the documents that differ, with our version of each.
  * </ol>
  *
  * <p>Loop only; the scans run off the loop.
@@ -52,7 +52,8 @@ final class QueryReconciliation {
         /** We have no position for the query at this sender. */
         FIRST_SYNC,
         /**
-         * Likewise, and the sender may have purged deletions that we have missed, so we make a {@link SurplusOffer}.
+         * We have no position either, and the sender may have purged deletions that we have missed, so we make a
+         * {@link SurplusOffer}.
          */
         RESYNC,
         /**
@@ -120,7 +121,7 @@ final class QueryReconciliation {
     private int rounds;
     private int differences;
 
-    /** Named in WANT besides the differences; null if there are none. */
+    /** The unselected copies that WANT names besides the differences; null if there are none. */
     private @Nullable UnselectedCopies copies;
 
     QueryReconciliation(
@@ -168,7 +169,7 @@ final class QueryReconciliation {
         });
     }
 
-    /** In place of {@link #start}: requests all that the query selects. */
+    /** Requests all documents that the query selects. Called in place of {@link #start}. */
     void requestAll() {
         requestAll(new ReconStep.Open(Fingerprint.EMPTY));
     }
@@ -313,7 +314,10 @@ final class QueryReconciliation {
         });
     }
 
-    /** Anti-entropy moves on only once the sender has the request, which it stores as repairs. */
+    /**
+     * Sends WANT and finishes. Anti-entropy first waits until the request has reached the sender, which stores it as
+     * repairs.
+     */
     private void requestAndFinish(SortedMap<Long, VersionVector> wanted, @Nullable UnselectedCopies unnamed) {
         sendWant(wanted);
         if (purpose == Purpose.ANTI_ENTROPY && !wanted.isEmpty()) {
@@ -377,7 +381,7 @@ final class QueryReconciliation {
         });
     }
 
-    /** The query may have been cancelled while the task ran. */
+    /** Continues with the task's result, unless the query was cancelled while the task ran. */
     private <T> void continueWith(ReceiveContext.Task<T> task, Consumer<T> then) {
         if (!(phase instanceof Phase.Ended)) {
             context.continueWith(task, then);

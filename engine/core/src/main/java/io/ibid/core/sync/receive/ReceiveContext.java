@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** What every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop only. */
+/**
+ * The objects that every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop
+ * only.
+ */
 record ReceiveContext(
         SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, PeerProgress progress) {
     private static final Logger log = Logs.of(ReceiveContext.class);
@@ -86,7 +89,7 @@ record ReceiveContext(
         return isServedByRegion ? List.of() : host.subscriptions().queriesFor(remote);
     }
 
-    /** Any thread. Whether fingerprints and filters for the remote peer may include the document. */
+    /** Returns whether fingerprints and filters for the remote peer may include the document. Any thread. */
     boolean mayCompare(DocumentKey key) {
         return host.access().mayCompare(remote, key);
     }
@@ -112,8 +115,8 @@ record ReceiveContext(
     }
 
     /**
-     * Queues a write of so many staged bytes. A write that takes the lock by itself waits for a turn of the loop, and
-     * with many sessions those turns are long. So their short writes share the lock.
+     * Queues a write of so many staged bytes. A write that takes the lock by itself waits for an iteration of the loop,
+     * and with many sessions those iterations are long. So their short writes share the lock.
      */
     void submit(Decision decision, long bytes, Consumer<Decided> done) {
         if (session.isCrowded() && !SyncThreshold.SHARED_UNIT_BYTES.isExceededBy(bytes)) {
@@ -143,10 +146,10 @@ record ReceiveContext(
     }
 
     /**
-     * Continues once everything that the sender has ever sent is published or staged in this session. Only then may we
-     * tell the sender what we hold: it sends a document that has left a query only to peers that hold it. The barrier
-     * covers a unit that is being committed, which is neither staged nor visible, and a unit in flight on a link that
-     * the sender has given up.
+     * Continues once every change that the sender has ever sent is published, or staged in this session. Only then may
+     * we report which documents we hold, because the sender sends a document that has left a query only to peers that
+     * hold it. The barrier waits for a unit that is being committed, which is neither staged nor visible. It also ends
+     * older sessions, whose links may still carry a unit.
      */
     void barrier(Runnable then) {
         registry.endOtherSessions(sender(), session);

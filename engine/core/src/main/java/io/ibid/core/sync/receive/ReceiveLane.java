@@ -45,12 +45,14 @@ final class ReceiveLane {
         }
     }
 
-    /** From which checkpoints another session could resume the backfill. It only ever moves down this list. */
+    /**
+     * The checkpoints from which another session could resume the backfill. A lane only ever moves to a later constant.
+     */
     private enum Resumable {
         FROM_ANY_CHECKPOINT,
         /**
-         * The sender has gone back. The checkpoints of earlier segments may hold for fewer queries, or for another
-         * filter.
+         * The sender has rewound the lane. The checkpoints of earlier segments may hold for fewer queries, or for
+         * another filter.
          */
         FROM_LAST_CHECKPOINT,
         NEVER
@@ -67,7 +69,7 @@ final class ReceiveLane {
     /** The sender's filter tags at the last checkpoint. */
     private SortedMap<String, Long> tags = Message.NO_TAGS;
 
-    /** Of a resumed backfill: the documents that an earlier session has named in NEED, and that must be sent again. */
+    /** For a resumed backfill, the documents that an earlier session has named in NEED, and that must be sent again. */
     private List<Message.NeededDocument> needed = List.of();
 
     /** Whether no entry has ended in the last CHUNK. */
@@ -88,7 +90,9 @@ final class ReceiveLane {
         return queries;
     }
 
-    /** Opens the lane, or adds queries to it. Then the sender goes back, and its checkpoint is void. */
+    /**
+     * Opens the lane, or adds queries to it. In the second case the sender rewinds the lane, so its checkpoint is void.
+     */
     void open(Message.ResumeOk ok, boolean isProgressive) {
         noteRewind();
         staging.setCheckpoint(null);
@@ -112,7 +116,7 @@ final class ReceiveLane {
         credit.consume(chunk.length());
         staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
         List<Message.Entry> entries = phase == Phase.ABANDONED ? List.of() : chunk.entries();
-        // In a block of its own, a large entry stays reusable when a document behind it changes.
+        // A large entry gets a block of its own, so that it stays reusable when a document behind it changes.
         int large = isInLargeEntry && entries.size() > 1 ? 1 : 0;
         Stream.of(entries.subList(0, large), entries.subList(large, entries.size()))
                 .filter(block -> !block.isEmpty())
@@ -149,7 +153,7 @@ final class ReceiveLane {
         }
     }
 
-    /** If the session ends before the CUT, the backfill starts over. */
+    /** Makes the backfill start over if the session ends before its CUT. */
     void forbidResume() {
         resumable = Resumable.NEVER;
     }
@@ -159,7 +163,7 @@ final class ReceiveLane {
         return phase == Phase.PROGRESSIVE && needed.isEmpty();
     }
 
-    /** What the resume token records once all segments up to this one are committed. */
+    /** Returns the progress that the resume token records once all segments up to this one are committed. */
     ResumeToken.Partial progressAfter(Segment last, SortedSet<QueryKey> keys) {
         return new ResumeToken.Partial(
                 keys, resumable == Resumable.FROM_ANY_CHECKPOINT ? last.checkpoint() : null, tags);
@@ -195,7 +199,7 @@ final class ReceiveLane {
                 0);
     }
 
-    /** Of the live lane: removes and returns the changes that the CUT closes. */
+    /** Removes and returns the changes of the live lane that the CUT closes. */
     List<Segment> cut(Message.Cut cut, SortedMap<String, Long> currentTags) {
         List<Segment> closed = staging.takeAll();
         staging.setCheckpoint(checkpointOf(cut));
@@ -208,11 +212,11 @@ final class ReceiveLane {
     }
 
     /**
-     * Of the live lane, at the end of the session: returns what it has brought since the token, or null if no
-     * checkpoint covers any of that. Entries that a NEED has dropped count again, so the next CUT finds out which of
+     * Returns the changes that the live lane has brought since the token, or null if no checkpoint covers any of them.
+     * Called at the end of the session. Entries that a NEED has dropped count again, so the next CUT finds out which of
      * them still lack their base.
      *
-     * @param closed its segments that a CUT has closed
+     * @param closed the lane's segments that a CUT has closed
      */
     @Nullable
     InterruptedLane interruptAfter(ResumeToken token, List<Segment> closed) {

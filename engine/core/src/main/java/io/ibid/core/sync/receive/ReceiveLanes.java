@@ -182,7 +182,7 @@ final class ReceiveLanes {
 
     /**
      * Returns the live lane in the form in which another session can resume it, or null if its checkpoint does not
-     * speak for the token's queries.
+     * apply to exactly the token's queries.
      */
     @Nullable
     InterruptedLane interruptLive(ResumeToken token) {
@@ -190,7 +190,7 @@ final class ReceiveLanes {
         if (live == null || token.commit() == 0 || token.complete().isEmpty()) {
             return null;
         }
-        // It has carried changes for other queries too.
+        // The live lane has carried changes for other queries too.
         if (!unitBackfills.isEmpty() || queries.hasCancelled()) {
             return null;
         }

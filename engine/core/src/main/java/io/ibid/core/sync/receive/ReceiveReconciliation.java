@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceiveReconciliation {
     /**
-     * With so many times more documents than the sender, receiving all of the sender's is cheaper than scanning our
-     * own.
+     * If we have so many times more documents than the sender, receiving all of the sender's is cheaper than scanning
+     * our own.
      */
     private static final int OWN_PER_REMOTE_MAX = 8;
 
-    /** What the two peers exchange to find one document that we lack. */
+    /** The bytes that the two peers exchange to find one document that we lack. */
     private static final int BYTES_PER_DIFFERENCE = 35;
 
     private static final long PRECEDENCE_POLL_MS = 250;
@@ -55,7 +55,7 @@ final class ReceiveReconciliation {
     private long remoteDocuments;
 
     private long remoteBytes;
-    /** The sessions in a row before this one that have ended during a reconciliation. */
+    /** How many sessions in a row before this one have ended during a reconciliation. */
     private final int interruptions;
 
     /** The collections in which the sender may have purged tombstones; null for all collections. */
@@ -67,8 +67,8 @@ final class ReceiveReconciliation {
     private Runnable onRoundEnd = () -> {};
 
     /**
-     * The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their
-     * queries.
+     * The collections whose {@link UnselectedCopies} were named since the latest round started. They are named once for
+     * all queries on a collection.
      */
     private final Set<String> copiesNamed = new TreeSet<>();
 
@@ -82,8 +82,8 @@ final class ReceiveReconciliation {
     }
 
     /**
-     * The sender may have purged tombstones of these collections since we last synced; an empty list means all. See
-     * {@link SurplusOffer}.
+     * Notes that the sender may have purged tombstones of these collections since we last synced; an empty list means
+     * all. See {@link SurplusOffer}.
      */
     void offerSurplusOf(List<String> collections) {
         if (collections.isEmpty()) {
@@ -253,8 +253,9 @@ final class ReceiveReconciliation {
     }
 
     /**
-     * A reconciliation does not resume, while a plain backfill does. So each interruption doubles the bytes that we
-     * accept to receive in vain.
+     * Returns whether to skip the reconciliation because sessions keep ending during it. A reconciliation does not
+     * resume, while a plain backfill does. So each interruption doubles the bytes that we are willing to receive
+     * needlessly.
      */
     private boolean outlastsSessions(long own) {
         return interruptions > 1
@@ -262,12 +263,14 @@ final class ReceiveReconciliation {
                         > commonBytes(own);
     }
 
-    /** The most that a plain backfill sends of what we have already. */
+    /** Returns the most bytes that a plain backfill spends on documents that we have already. */
     private long commonBytes(long own) {
         return remoteDocuments == 0 ? 0 : Math.min(own, remoteDocuments) * (remoteBytes / remoteDocuments);
     }
 
-    /** Changes have arrived on a backfill lane, so the sender has got our last message too. */
+    /**
+     * Called when changes have arrived on a backfill lane, which shows that the sender has received our last message.
+     */
     void onBackfillProgress() {
         precedence.onProgress();
         if (isIdle()) {
@@ -286,8 +289,8 @@ final class ReceiveReconciliation {
     }
 
     /**
-     * Unselected copies are named in each anti-entropy round, and after a lost resume token, which restarts the
-     * interval between rounds.
+     * Returns the unselected copies to name, or null. They are named in each anti-entropy round, and after a lost
+     * resume token, which restarts the interval between rounds.
      */
     private @Nullable UnselectedCopies copiesToName(Selection selection, ItemHash order, Map<String, Long> left) {
         SubscriptionQuery query = selection.query();

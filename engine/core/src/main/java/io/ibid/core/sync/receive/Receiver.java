@@ -166,7 +166,7 @@ public final class Receiver {
                 });
     }
 
-    /** Offers what an interrupted session has staged. */
+    /** Offers the changes that an interrupted session has staged. */
     private void offerStaged(Runnable then) {
         InterruptedTransfer transfer = takeInterrupted();
         if (transfer == null) {
@@ -186,13 +186,13 @@ public final class Receiver {
     }
 
     /**
-     * The remote peer offers to resume a lane from us. We may have evicted documents that it has staged, and without a
-     * token our RESUME names no evictions, so they follow in FORGET.
+     * Called when the remote peer offers to resume a lane from us. We may have evicted documents that it has staged.
+     * Without a token our RESUME names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
         if (phase instanceof Phase.Loading || phase.start() == Start.WITHOUT_TOKEN) {
             readEvictions(context.published(), EvictionPosition.after(0), evicted -> {
-                // With more, our sender has not resumed the lane, or the next session reconciles.
+                // With more evictions, our sender has not resumed the lane, or the next session reconciles.
                 if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
                     evictions.addBacklog(evicted);
                     if (phase.isAfterResume()) {
@@ -204,8 +204,9 @@ public final class Receiver {
     }
 
     /**
-     * Whether the next session must reconcile again. This one finds our evicted documents by a reconciliation, which
-     * cannot see those that the remote peer has only staged, and our sender has resumed a lane that may contain some.
+     * Returns whether the next session must reconcile again. This session finds our evicted documents by a
+     * reconciliation, which cannot see those that the remote peer has only staged. And our sender has resumed a lane
+     * that may contain some.
      */
     public boolean mustReconcileAgain() {
         return phase.isAfterResume()
@@ -214,8 +215,8 @@ public final class Receiver {
     }
 
     /**
-     * Whether RESUME goes without a token, so that it cannot reveal a rollback of the sender. Before RESUME, whether it
-     * may.
+     * Returns whether RESUME has no token, so that it cannot reveal a rollback of the sender. Before RESUME is sent,
+     * returns whether that may happen.
      */
     public boolean mayResumeWithoutToken(Published snapshot) {
         if (phase.start() == Start.WITHOUT_TOKEN) {
@@ -226,7 +227,7 @@ public final class Receiver {
                 : SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions());
     }
 
-    /** Closes the snapshot. */
+    /** Reads the evictions off the loop, and closes the snapshot. */
     private void readEvictions(Published snapshot, EvictionPosition from, Consumer<List<EvictionPosition>> then) {
         long head = snapshot.commitId();
         context.<List<EvictionPosition>>scan(
@@ -309,7 +310,10 @@ public final class Receiver {
         return token == null || token.commit() == 0 ? List.of() : queries.idsOf(token.complete());
     }
 
-    /** The collections that the remote peer's sync scopes withhold from this peer, as far as it has said. */
+    /**
+     * Returns the collections that the remote peer's sync scopes withhold from this peer, as far as the remote peer has
+     * reported them.
+     */
     public List<String> withheldCollections() {
         return tokens.tags().entrySet().stream()
                 .filter(tag -> tag.getValue() == ResumeToken.TAG_OUT_OF_SCOPE)
@@ -430,7 +434,7 @@ public final class Receiver {
 
     // ---- local events
 
-    /** Our subscriptions have changed: sends the difference in SUBS. */
+    /** Sends the changes of our subscriptions in SUBS. */
     public void onSubscriptionsChanged() {
         if (!phase.isAfterResume()) {
             return;
@@ -478,8 +482,8 @@ public final class Receiver {
     }
 
     /**
-     * A write to the scratch storage has finished: there is capacity for more credit, and whatever waited for the write
-     * continues.
+     * Called when a write to the scratch storage has finished. Grants more credit, and continues the work that waited
+     * for the write.
      */
     private void onFlushed() {
         flowControl.grantCredit();
@@ -495,7 +499,7 @@ public final class Receiver {
                         FaultCode.BUSY,
                         "the scratch storage cannot be written: " + failure.getMessage(),
                         StorageRetry.DELAY_MS);
-        // What this session has left behind lacks the entries of the failed write.
+        // The transfer that this session has left behind lacks the entries of the failed write.
         registry.interrupted().discardAll();
     }
 
@@ -516,8 +520,8 @@ public final class Receiver {
     }
 
     /**
-     * A commit was published. It may bring what our unit waits for, or evict documents that the sender believes we
-     * hold.
+     * Handles a published commit. It may bring the versions that our unit waits for, or evict documents that the sender
+     * believes we hold.
      */
     public void onCommit(Commit commit) {
         if (commit.origin() != null) {
@@ -543,8 +547,8 @@ public final class Receiver {
     }
 
     /**
-     * Too many evictions to keep in memory end the session instead. The resume token is older than the evictions, so
-     * the next session names them in RESUME or reconciles.
+     * Reports the evictions, or ends the session if there are too many to keep in memory. The resume token is older
+     * than the evictions, so the next session names them in RESUME or reconciles.
      */
     private void reportEvicted(List<DocumentKey> evicted, long commit) {
         tokens.noteEviction(commit);
@@ -559,7 +563,7 @@ public final class Receiver {
         }
     }
 
-    /** FORGET must not precede RESUME, which flushes what was queued before it. */
+    /** Sends FORGET, or only queues it before RESUME. The queue is flushed right after RESUME. */
     private void sendForget(List<DocumentKey> documents, long commit) {
         evictions.add(documents, commit);
         if (phase.isAfterResume()) {
@@ -567,7 +571,7 @@ public final class Receiver {
         }
     }
 
-    /** Ends this direction, and leaves what it has staged to the next session with the same sender. Idempotent. */
+    /** Ends this direction, and leaves its staged changes to the next session with the same sender. Idempotent. */
     public void close() {
         precedence.leave();
         if (phase instanceof Phase.Closed) {
@@ -603,7 +607,10 @@ public final class Receiver {
                 context.remote().peerKey(), context.remote().grant(), interrupted, staged);
     }
 
-    /** The partial entries, the segments of this session, and those of earlier ones that it has not used; each once. */
+    /**
+     * Shares the partial entries, the segments of this session, and the segments of earlier sessions that it has not
+     * used. Each occurs once.
+     */
     private List<Segment> shareStaged() {
         Staging partialEntries = newStaging(new CreditWindow(0));
         in.copyPartialEntries().forEach(partialEntries::addPartialEntry);
@@ -622,7 +629,8 @@ public final class Receiver {
     // ---- status
 
     /**
-     * Whether a backfill waits for that of another sender. The remote peer then probably has what the other one brings.
+     * Returns whether a backfill waits for the backfill of another sender. The remote peer then probably has the
+     * changes that the other sender brings.
      */
     public boolean awaitsOtherBackfill() {
         return precedence.mustWait();

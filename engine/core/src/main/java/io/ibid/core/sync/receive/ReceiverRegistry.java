@@ -37,13 +37,13 @@ public final class ReceiverRegistry {
     private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
     private final BackfillPrecedence.Group backfillGroup = new BackfillPrecedence.Group();
 
-    /** By sender. There is mostly one session, and two while a link is half open. */
+    /** The sessions by sender. There is usually one, and two while a link is half open. */
     private final SortedMap<StoreId, List<SessionContext>> sessions = new TreeMap<>();
 
     /** The writers that have a write in flight, each with its sender. A write may outlast its session. */
     private final Map<UnitWriter, StoreId> writing = new LinkedHashMap<>();
 
-    /** The sender of each progressive batch among those. */
+    /** The sender of each progressive batch that is being written. */
     private final List<StoreId> batches = new ArrayList<>();
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
@@ -95,8 +95,8 @@ public final class ReceiverRegistry {
     }
 
     /**
-     * Keeps what the session has staged for the next one. If that one has started already, nothing would resume it, and
-     * the sender is not gone.
+     * Keeps the session's staged changes for the next session. If the next one has started already, nothing would
+     * resume them, so they are discarded.
      */
     void sessionEnded(StoreId sender, SessionContext session, InterruptedTransfer transfer) {
         List<SessionContext> running = sessionsWith(sender);
@@ -112,7 +112,7 @@ public final class ReceiverRegistry {
         }
     }
 
-    /** From now on only this session receives from the sender. */
+    /** Ends the other sessions with the sender, so that only this session receives from it. */
     void endOtherSessions(StoreId sender, SessionContext session) {
         for (SessionContext other : List.copyOf(sessionsWith(sender))) {
             if (other != session) {
@@ -152,7 +152,10 @@ public final class ReceiverRegistry {
         batches.add(sender);
     }
 
-    /** @param isLost whether its session has ended without applying it, so that the checkpoint of its lane is untrue */
+    /**
+     * @param isLost whether the batch's session has ended without applying it, so that the checkpoint of its lane is
+     *     wrong
+     */
     void batchEnded(StoreId sender, boolean isLost) {
         if (!batches.remove(sender)) {
             throw new AssertionError("no progressive batch of " + sender + " is in flight");
@@ -169,8 +172,8 @@ public final class ReceiverRegistry {
     // ---- interrupted transfers
 
     /**
-     * Continues the session once the sender's interrupted transfer can be read. Mostly that is at once, and then the
-     * scratch storage is left alone: it may be unopened, or on a full disk.
+     * Continues the session once the sender's interrupted transfer can be read. Usually that is at once, and then the
+     * scratch storage is not touched: it may be unopened, or on a full disk.
      */
     void afterFlush(StoreId sender, SessionContext session, Runnable then) {
         if (interrupted.isFlushed(sender)) {
@@ -180,28 +183,31 @@ public final class ReceiverRegistry {
         }
     }
 
-    /** An eviction may remove documents on which interrupted backfills build. */
+    /** Restarts the interrupted backfills after an eviction, which may remove documents on which they build. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
             interrupted.restartBackfills();
         }
     }
 
-    /** Our store has a new id. Senders have omitted what came from the former id, and that may be lost. */
+    /**
+     * Drops all tokens and transfers, because our store has a new id. Senders have omitted the changes that came from
+     * the former id, and those may be lost.
+     */
     public void onStoreRenewed() {
         tokens.clear();
         interrupted.discardAll();
     }
 
-    /** Stops waiting for a store that will not connect again, and discards what it has left staged. */
+    /** Stops waiting for a store that will not connect again, and discards its staged changes. */
     public void onStoreGone(StoreId sender) {
         interrupted.discard(sender);
         progressiveSync.end(sender);
     }
 
     /**
-     * A sender has a new store, which cannot resume the transfers of the former one, and takes over its progressive
-     * sync.
+     * Called when a sender has a new store. The new store cannot resume the transfers of the former one, but takes over
+     * its progressive sync.
      *
      * @return the tokens to store in one write
      */
@@ -251,7 +257,7 @@ public final class ReceiverRegistry {
         return complete;
     }
 
-    /** Applies to the backfills that start from now on. */
+    /** Sets the mode of the backfills that start from now on. */
     public void setInitialSync(InitialSync setting) {
         initialSync = setting;
     }

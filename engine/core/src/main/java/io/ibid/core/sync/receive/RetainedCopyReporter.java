@@ -12,10 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests the evicted documents that our queries select and whose copies we still retain. A neighbour may have taken
- * such a copy in an earlier session, long after the eviction was confirmed, and assumes that we hold what we sent it.
- * Nothing stored tells which neighbour that was, so each session names these documents in FORGET once, a page at a
- * time. A server needs no report, because its ACK releases the copy. Loop only.
+ * Requests the evicted documents that our queries select and whose copies we still retain. A neighbour may have
+ * received such a copy in an earlier session, long after the eviction was confirmed, and assumes that we hold the
+ * documents that we have sent. The store does not record which neighbour that was, so each session names these
+ * documents in FORGET once, a page at a time. A server needs no report, because its ACK releases the copy. Loop only.
  */
 final class RetainedCopyReporter {
     private enum Phase {

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe:
- * half an entry, the documents that a sender picks outside its scan, and a lane whose checkpoint is void. A segment
- * counts for nothing until a REUSE puts it on a lane, so it stays valid whatever has happened between the sessions.
- * Loop only.
+ * Offers the changes that interrupted sessions have staged, by their hashes in STAGED. That resumes the parts that no
+ * checkpoint can describe: half an entry, the documents that a sender picks outside its scan, and a lane whose
+ * checkpoint is void. A segment has no effect until a REUSE puts it on a lane, so it stays valid whatever has happened
+ * between the sessions. Loop only.
  */
 final class ReusableSegments {
-    /** The newest partial entries that are kept. Each lane leaves at most one. */
+    /** How many of the newest partial entries are kept. Each lane leaves at most one. */
     private static final int PARTIAL_ENTRIES_MAX = Limits.LANES;
 
     /** A partial entry, read into memory. */
@@ -139,15 +139,15 @@ final class ReusableSegments {
         throw notKept();
     }
 
-    /** No violation, since {@link FlowControl} may have needed the space. */
+    /** The sender has broken no rule, since {@link FlowControl} may have needed the space. */
     private static ProtocolException notKept() {
         return new ProtocolException(
                 FaultCode.BUSY, "reconnect to send again: REUSE names changes that are no longer staged");
     }
 
     /**
-     * Shares what the next session may still need. A partial entry that was mostly reused lives on in its successor,
-     * and is freed.
+     * Shares the segments that the next session may still need. A partial entry that was mostly reused is freed, since
+     * its longer successor contains it.
      */
     List<Segment> shareUnused() {
         for (Partial partial : partials()) {

@@ -25,7 +25,7 @@ final class Segment {
 
     /** Null while entries may be added. */
     private @Nullable Seal seal;
-    /** The documents that each NEED has requested again; scans skip their entries. Replaced as a whole. */
+    /** The documents that each NEED has requested again; scans skip their entries. The list is replaced on change. */
     private volatile List<Set<DocumentKey>> dropped = List.of();
     /** Null until a session has offered the segment. */
     private volatile Message.@Nullable Run run;
@@ -37,7 +37,7 @@ final class Segment {
         this.isPartialEntry = isPartialEntry;
     }
 
-    /** Another sealed segment of the same data, with no entry dropped. Each of the two must be discarded. */
+    /** Returns another sealed segment of the same data, with no entry dropped. Each of the two must be discarded. */
     Segment share() {
         blocks.retain();
         Segment shared = new Segment(blocks, isPartialEntry);
@@ -99,7 +99,7 @@ final class Segment {
         return false;
     }
 
-    /** Called once. */
+    /** Releases the segment's blocks. Must be called exactly once. */
     void discard() {
         blocks.release();
     }
@@ -108,7 +108,7 @@ final class Segment {
         return isPartialEntry;
     }
 
-    /** Off the loop. */
+    /** Reads the bytes of a partial entry. Off the loop. */
     byte[] partialEntry() {
         return blocks.read(0);
     }
@@ -147,7 +147,7 @@ final class Segment {
 
         private int blockStart;
 
-        /** Likewise the block that {@link #get} has read last. */
+        /** The block that {@link #get} has read last, and the index of its first entry. */
         private @Nullable StagedBlock earlier;
 
         private int earlierStart;

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * {@link StagingSaver} stores it. Confined to one thread.
  */
 final class StagedBlock {
-    /** In place of a shape's number. */
+    /** Stands in place of a shape's number for an entry that is a delta. */
     private static final int DELTA = 0;
 
     private static final byte[] UNSIGNED = {};
@@ -141,7 +141,10 @@ final class StagedBlock {
             entry.bytes(plain.leaves());
         }
 
-        /** Looks only at the last few items, so that a CHUNK of all different ones costs no more for each. */
+        /**
+         * Returns the item's number in the table, and adds the item if necessary. Searches only the last few items, so
+         * that the cost stays constant even if all items of a CHUNK differ.
+         */
         private static <T> int numberOf(T item, List<T> table) {
             for (int i = table.size() - 1; i >= Math.max(0, table.size() - 8); i--) {
                 if (table.get(i).equals(item)) {

@@ -148,7 +148,7 @@ final class StagedUnit implements IncomingUnit {
 
         private final List<Segment.Scan> opened = new ArrayList<>();
         private @Nullable Stretch last;
-        /** The only segment that keeps a block for {@link #again}. */
+        /** The one segment that keeps a block in memory for {@link #again}. */
         private Segment.@Nullable Scan reread;
 
         private int segmentIndex;

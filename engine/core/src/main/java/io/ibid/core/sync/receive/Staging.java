@@ -26,7 +26,7 @@ final class Staging {
     private List<Segment> sealed = new ArrayList<>();
     private long sealedBytes;
 
-    /** Takes the next entry; null until there is one. */
+    /** The segment that takes the next entry; null until there is such an entry. */
     private @Nullable Segment open;
 
     /** The entries that wait for the write in flight, and the bytes that they took of the lane's credit. */
@@ -54,7 +54,7 @@ final class Staging {
     }
 
     /**
-     * The following entries were read at this commit of the sender.
+     * Notes the sender's commit at which the following entries were read.
      *
      * @param splitsByCommit whether another commit starts another segment, which {@link #takeReadUpTo} needs
      */
@@ -91,7 +91,7 @@ final class Staging {
         open.add(bytes, this::pendingBatch);
     }
 
-    /** Continues with a segment of an earlier session, unless the lane has resumed with it. */
+    /** Appends a segment of an earlier session, unless the lane has already resumed with that segment. */
     void reuse(Segment segment) {
         if (sealed.stream().anyMatch(staged -> staged.includes(segment))) {
             segment.discard();
@@ -108,7 +108,7 @@ final class Staging {
         return pending;
     }
 
-    /** All entries of a CHUNK of this length were added. */
+    /** Called when all entries of a CHUNK of this length were added. */
     void endChunk(int length) {
         if (pending == null) {
             credit.release(length);
@@ -189,7 +189,7 @@ final class Staging {
         return taken;
     }
 
-    /** Puts segments before all others: ones that were taken in vain, or those of an earlier session. */
+    /** Puts segments before all others: a batch that could not be committed, or the segments of an earlier session. */
     void prepend(List<Segment> segments) {
         sealed.addAll(0, segments);
         segments.forEach(segment -> sealedBytes += segment.bytes());

@@ -4,18 +4,18 @@ import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what all sessions of a database have staged, in memory and in the scratch storage, against
- * {@code staging_bytes_max}. Above half of it only one session's backfills continue: if all continued until the quota
- * is full, none could end. Loop only.
+ * Counts the bytes that all sessions of a database have staged, in memory and in the scratch storage, against
+ * {@code staging_bytes_max}. Above half of that limit only one session's backfills continue: if all continued until the
+ * quota is full, none could end. Loop only.
  */
 final class StagingQuota {
     private final long bytesMax;
     private long bytes;
 
-    /** The session whose backfills continue above the half. */
+    /** The session whose backfills continue above half of the limit. */
     private @Nullable Object priority;
 
-    /** When a session last had to give way, on the monotonic clock. */
+    /** When a session last had to end to free the quota, on the monotonic clock. */
     private long gaveWayMs = Long.MIN_VALUE;
 
     StagingQuota(long bytesMax) {
@@ -56,7 +56,7 @@ final class StagingQuota {
         return isDue;
     }
 
-    /** The session has no backfill any more. */
+    /** Called when the session has no backfill any more. */
     void releasePriority(Object session) {
         priority = session.equals(priority) ? null : priority;
     }

@@ -30,12 +30,12 @@ final class StagingSaver {
     /** The partial entries of the last save. They stay in the store until their longer successors are there. */
     private List<Segment> partialEntries = List.of();
 
-    /** 0 until the transfer's first save. */
+    /** The pause before the next save; 0 until the transfer's first save. */
     private long pauseMs;
 
     private Timers.@Nullable Timer timer;
 
-    /** @param staged shares all that the session has staged */
+    /** @param staged shares all segments that the session has staged */
     StagingSaver(ReceiveContext context, UnitApplier unit, Supplier<List<Segment>> staged) {
         this.context = context;
         this.unit = unit;
@@ -46,7 +46,7 @@ final class StagingSaver {
         return !context.config().isServer() && context.remote().resumesTransfers();
     }
 
-    /** The session continues a transfer of these segments. */
+    /** Called when the session continues a transfer of these segments. */
     void resume(List<Segment> segments) {
         partialEntries = sharePartialEntries(segments);
     }
@@ -58,7 +58,7 @@ final class StagingSaver {
                 .toList();
     }
 
-    /** Changes have arrived. */
+    /** Schedules a save, because changes have arrived. */
     void onStaged() {
         if (timer == null && isEnabled() && !context.session().isEnded()) {
             long delayMs = Math.max(pauseMs, SyncThreshold.STAGING_SAVE_MS.startTimer());
@@ -79,7 +79,7 @@ final class StagingSaver {
         }
     }
 
-    /** The transfer has ended. */
+    /** Called when the transfer has ended. */
     void reset() {
         if (timer != null) {
             timer.cancel();
@@ -90,7 +90,7 @@ final class StagingSaver {
         partialEntries = List.of();
     }
 
-    /** The session has ended, and leaves these segments to the next. */
+    /** Called when the session has ended, with the segments that it leaves to the next session. */
     void close(List<Segment> left) {
         if (isEnabled() && !left.isEmpty()) {
             save(left.stream().map(Segment::share).toList());
@@ -98,7 +98,7 @@ final class StagingSaver {
         reset();
     }
 
-    /** Saves the first unsaved segments, and discards all. */
+    /** Saves the first unsaved segments, and then discards all of the given shares. */
     private void save(List<Segment> segments) {
         List<Segment> superseded = partialEntries;
         partialEntries = sharePartialEntries(segments);

@@ -97,8 +97,8 @@ final class StagingStorage {
     }
 
     /**
-     * Writes a batch of removals, however long the disk is full. After any other failure the entries are gone at the
-     * next start.
+     * Writes a batch of removals, and retries for as long as the disk is full. After any other failure, the entries
+     * stay until the next start clears the scratch storage.
      */
     void remove(Batch batch) {
         write(batch, failure -> {
@@ -159,7 +159,8 @@ final class StagingStorage {
     }
 
     /**
-     * Retries while the disk is full. After any other failure, the next process loads the rows and discards them again.
+     * Removes saved rows, and retries while the disk is full. After any other failure, the next process loads the rows
+     * and discards them again.
      */
     void removeSaved(List<SidePut> rows) {
         if (removals.isEmpty()) {

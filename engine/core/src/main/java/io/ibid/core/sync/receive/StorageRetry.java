@@ -7,10 +7,10 @@ import io.ibid.core.threshold.SyncThreshold;
 
 /**
  * The rule for received changes that a full disk or a quota rejects. They are held and written again, so that the
- * session continues once there is space. If that takes long, the session ends, which tells the sender the cause.
+ * session continues once there is space. If that takes long, the session ends with an ERROR that names the cause.
  */
 final class StorageRetry {
-    /** Between two attempts, and before the sender reconnects. */
+    /** The delay between two attempts, and before the sender reconnects. */
     static final long DELAY_MS = 2_000;
 
     private StorageRetry() {}

@@ -95,8 +95,8 @@ final class TokenTracker {
     }
 
     /**
-     * Prefers the existing object to an equal new one, so that an idle session holds no copy of what the database holds
-     * anyway.
+     * Prefers the existing object to an equal new one, so that an idle session shares it with the database instead of
+     * holding a copy.
      */
     private static <T> T reuse(T existing, T created) {
         return created.equals(existing) ? existing : created;
@@ -150,8 +150,8 @@ final class TokenTracker {
     }
 
     /**
-     * Called under the write lock. False once our store has a new id: the sender omits what it has received from the
-     * former id, and that may be lost.
+     * Returns false once our store has a new id. The sender omits the changes that it has received from the former id,
+     * and those may be lost. Called under the write lock.
      */
     boolean isValidFor(Head head) {
         return head.storeId().equals(ownStore);
@@ -160,8 +160,8 @@ final class TokenTracker {
     // ---- events that restrict the token
 
     /**
-     * The queries on these collections start from nothing; an empty list means all. The stored token stays until a unit
-     * replaces it.
+     * Makes the queries on these collections start from nothing; an empty list means all. The stored token stays until
+     * a unit replaces it.
      */
     void invalidate(List<String> collections) {
         if (collections.isEmpty()) {
@@ -173,22 +173,23 @@ final class TokenTracker {
         unsaved = null;
     }
 
-    /** From now on only these queries are wanted; the others are parked. */
+    /** Keeps only these queries in the token, and parks the others. */
     void restrictTo(SortedSet<QueryKey> wanted) {
         if (current != null) {
             current = reuse(current, dropParkedIfEvicted(current, current.restrictedTo(wanted, context.wallMs())));
         }
     }
 
-    /** Documents were evicted, at this commit of ours or before. */
+    /** Notes that documents were evicted, at this commit of ours or before. */
     void noteEviction(long commit) {
         evictedAt = Math.max(evictedAt, commit);
         current = current == null ? null : dropParkedIfEvicted(current, current);
     }
 
     /**
-     * A parked query promises that we hold what it selected. So no query is parked at a position from before an
-     * eviction, even if it is cancelled later: the evicted documents have not come back yet.
+     * Drops the parked queries if an eviction is unconfirmed. A parked query promises that we hold the documents that
+     * it selected. So no query is parked at a position from before an eviction, even if it is cancelled later: the
+     * evicted documents have not come back yet.
      */
     private ResumeToken dropParkedIfEvicted(ResumeToken before, ResumeToken after) {
         return before.asOf() < evictedAt ? after.withoutParked() : after;
@@ -258,8 +259,8 @@ final class TokenTracker {
     }
 
     /**
-     * Whether the token is the first to say that a sync scope withholds a collection. It must be durable before the
-     * ACK, on which the sender drops its repairs and refusals of that collection.
+     * Returns whether the token is the first to record that a sync scope withholds a collection. Such a token must be
+     * durable before the ACK, on which the sender drops its repairs and refusals of that collection.
      */
     boolean closesScope(ResumeToken token) {
         return token.tags().entrySet().stream()
@@ -280,7 +281,7 @@ final class TokenTracker {
         setCurrent(token);
         unsaved = token;
         if (token.commit() > 0 && !savedQueries.containsAll(token.complete())) {
-            // Without it, the next session would request everything that these queries select.
+            // Without this token, the next session would request every document that these queries select.
             save();
         } else {
             saveTimer.schedule(SyncThreshold.TOKEN_SAVE_MS.startTimer());

@@ -132,8 +132,8 @@ final class UnitApplier {
     }
 
     /**
-     * The session continues an interrupted transfer, and may not last for a long NEED. So the lists start small, and
-     * double.
+     * Called when the session continues an interrupted transfer. Such a session may be too short for a long NEED, so
+     * the lists start small and double.
      */
     void expectInterruption() {
         needBytes = Math.min(needBytes, ListBudget.SHORT_BYTES);
@@ -185,7 +185,7 @@ final class UnitApplier {
         }
     }
 
-    /** Changes of some remote peer were committed. They may be the versions that the unit waits for. */
+    /** Called when changes of some remote peer were committed. They may be the versions that the unit waits for. */
     void onRemoteCommit() {
         if (closed != null && mayCommit(closed) && lazyPush.isWaiting()) {
             commit(closed);
@@ -325,7 +325,7 @@ final class UnitApplier {
         closed = null;
     }
 
-    /** While the writer is busy the unit stays; whoever has submitted the write discards it afterwards. */
+    /** Discards the unit. While the writer is busy, the callback of the running write does that instead. */
     void close() {
         lazyPush.close();
         if (!writer.isBusy()) {

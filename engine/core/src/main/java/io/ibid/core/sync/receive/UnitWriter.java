@@ -31,7 +31,8 @@ final class UnitWriter {
     }
 
     /**
-     * Copies all that the decision on these segments needs, since the loop runs on while the writer decides.
+     * Copies all state that the decision on these segments needs, since the loop keeps running while the writer
+     * decides.
      *
      * @param forgetSeen the last FORGET that the sender had read
      * @param token stored in the same commit

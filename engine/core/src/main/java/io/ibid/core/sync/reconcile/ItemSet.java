@@ -12,11 +12,11 @@ public final class ItemSet {
     private static final int WIDTH = 4;
     private static final int BLOCK = 32;
 
-    /** Per item: time, hash, high, low. */
+    /** Four numbers for each item: time, hash, high and low. */
     private final long[] cells;
 
     private final int size;
-    /** The sum of everything before each block. */
+    /** The sum of all items before each block. */
     private final Fingerprint[] prefixSums;
 
     private ItemSet(long[] cells, int size) {

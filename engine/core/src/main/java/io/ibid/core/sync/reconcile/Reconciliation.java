@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's side of a reconciliation. The peers answer each other's ranges until all are settled. The receiver then
- * knows which of the sender's documents it lacks or has in another version. Used once, by one thread at a time.
+ * One peer's side of a reconciliation. The peers respond to each other's ranges until all are settled. The receiver
+ * then knows which of the sender's documents it lacks or has in another version. Used once, by one thread at a time.
  */
 public final class Reconciliation {
     /** The number of ranges in the first message. */
@@ -40,12 +40,14 @@ public final class Reconciliation {
         this.isReceiver = isReceiver;
     }
 
-    /** At the receiver: the key hashes of the sender's documents that are missing here or have another version. */
+    /**
+     * Returns, at the receiver, the key hashes of the sender's documents that are missing here or have another version.
+     */
     public SortedSet<Long> wanted() {
         return Collections.unmodifiableSortedSet(wanted);
     }
 
-    /** At the receiver: the key hashes of the documents that the sender lacks or has in another version. */
+    /** Returns, at the receiver, the key hashes of the documents that the sender lacks or has in another version. */
     public SortedSet<Long> surplus() {
         return Collections.unmodifiableSortedSet(surplus);
     }
@@ -58,7 +60,7 @@ public final class Reconciliation {
     }
 
     /**
-     * Returns the answer to a message; empty if all ranges are settled.
+     * Returns the response to a message; empty if all ranges are settled.
      *
      * @throws IllegalArgumentException if the ranges break the protocol
      */
@@ -96,7 +98,7 @@ public final class Reconciliation {
                 } else if (theirs.count() == 0) {
                     answerListing(answer, List.of(), start, end, from, to);
                 } else if (slice != null) {
-                    // The sender splits a sum. To a list it would respond with up to a thousand items.
+                    // A sum makes the sender split the range. To a list it would respond with up to a thousand items.
                     answer.add(
                             end,
                             slice.tryAddRange(start, theirs.count())
@@ -113,8 +115,8 @@ public final class Reconciliation {
     }
 
     /**
-     * The remote peer's items in the range are known. The receiver records the differences, and the sender lists its
-     * own items.
+     * Handles a range whose items at the remote peer are known. The receiver records the differences, and the sender
+     * lists its own items.
      */
     private void answerListing(Answer answer, List<Item> theirs, SortKey start, SortKey end, int from, int to) {
         if (isReceiver) {

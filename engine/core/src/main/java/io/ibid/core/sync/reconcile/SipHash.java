@@ -29,7 +29,7 @@ final class SipHash {
         return first;
     }
 
-    /** The other eight. */
+    /** Returns the other eight bytes of the last result. */
     long second() {
         return second;
     }

@@ -1,8 +1,8 @@
 package io.ibid.core.sync.reconcile;
 
 /**
- * The part of a reconciliation that one session takes on: the first differences from a position on. It starts without
- * an end, and ends where a message would exceed its size. One thread at a time.
+ * The part of a reconciliation that one session handles: the first differences from a position on. A slice starts
+ * without an end, and ends where a message would exceed its size. One thread at a time.
  */
 public final class Slice {
     /** Splitting a larger range down to one difference costs about as many bytes as listing so many documents. */

@@ -11,10 +11,10 @@ import java.util.Comparator;
  */
 public record SortKey(long time, long hash) implements Comparable<SortKey> {
 
-    /** Not after any key. */
+    /** A key that is not after any other. */
     public static final SortKey START = new SortKey(0, 0);
 
-    /** After every key: no document has the greatest time. */
+    /** A key after all others, since no document has the greatest time. */
     public static final SortKey END = new SortKey(-1, -1);
 
     private static final Comparator<SortKey> ORDER = (a, b) -> {

@@ -59,7 +59,7 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * Estimates the changes after the position, of the documents that count. Stops when it has looked at so many
+     * Estimates the changes after the position, of the documents that {@code counts} accepts. Stops after {@code limit}
      * documents.
      *
      * @param remote changes that came from this store do not count; null to count all

@@ -54,7 +54,7 @@ final class DepartureTracker {
         return !commits.isEmpty();
     }
 
-    /** Whether commits have arrived faster than they are checked, for too long. */
+    /** Returns whether too many commits are waiting, because they arrive faster than they are checked. */
     boolean isOverrun() {
         return SyncThreshold.BACKLOG_COMMITS.isExceededBy(commits.size());
     }
@@ -83,8 +83,8 @@ final class DepartureTracker {
             LaneSubscriptions subscriptions = lane.subscriptions();
             if (subscriptions.isDeparture(collection, before, after, isBack) && !Ablation.NODEPART.isOn()) {
                 lane.enqueueRepair(key);
-                // A progressive backfill is applied first, and drops the departure of a document that a repair on the
-                // live lane then brings.
+                // A progressive backfill is applied first, and ignores the departure of a document that it lacks. A
+                // repair on the live lane may then bring that document, so the departure goes there too.
                 lanes.live().enqueueRepair(key);
             } else if (subscriptions.selects(collection, after)
                     && !subscriptions.selects(collection, before)

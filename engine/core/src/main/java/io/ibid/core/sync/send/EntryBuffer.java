@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryBuffer {
     /**
-     * An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all.
+     * An item of STAGED that replaces {@code bytes} encoded bytes at this position. A run replaces none, since it is
+     * never encoded.
      */
     record Reference(long position, int bytes, boolean isPiece, int index) {}
 
@@ -35,7 +36,11 @@ final class EntryBuffer {
 
     private record Checkpoint(long position, ScanProgress scan) {}
 
-    /** @param scan how far the scan had come before the next entry was appended; null if unknown */
+    /**
+     * An entry that is not encoded yet.
+     *
+     * @param scan how far the scan had come before the next entry was appended; null if unknown
+     */
     private record Held(
             DocumentKey key,
             Delta delta,
@@ -61,7 +66,7 @@ final class EntryBuffer {
     private final RemoteStaging remote;
     private final MemoryAccount memory;
 
-    /** The position of the first byte that was not taken. */
+    /** The position of the first byte that no CHUNK has taken. */
     private long start;
     /** The position behind the last encoded entry. */
     private long end;
@@ -71,7 +76,8 @@ final class EntryBuffer {
     private long heldBytes;
     private final Deque<Reference> references = new ArrayDeque<>(0);
     /**
-     * Those that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions small.
+     * The checkpoints that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions
+     * small.
      */
     private @Nullable Deque<Checkpoint> checkpoints;
 
@@ -189,7 +195,7 @@ final class EntryBuffer {
 
     // ---- checkpoints
 
-    /** Records that all which the scan must send up to here is appended. */
+    /** Records that all entries up to this position of the scan are appended. */
     void checkpoint(ScanProgress scan) {
         if (held.isEmpty()) {
             addCheckpoint(scan);
@@ -240,7 +246,7 @@ final class EntryBuffer {
         return held.isEmpty() && start == end;
     }
 
-    /** A CHUNK takes so many of the {@link #sendableBytes} from the {@link LaneWriter}. */
+    /** Called when a CHUNK takes so many of the {@link #sendableBytes} from the {@link LaneWriter}. */
     void onTaken(int bytes) {
         if (bytes > sendableBytes()) {
             throw new AssertionError("a CHUNK would overtake a REUSE, or the end of lane " + lane);

@@ -143,10 +143,10 @@ final class HeldInquiry {
 
         private int size;
 
-        /** The candidates of the pending request. */
+        /** The number of candidates in the pending request. */
         private int unanswered;
 
-        /** The candidates of this page, including those that are settled. */
+        /** The number of candidates in this page, including those that are settled. */
         private int pageSize;
 
         /** How often the length of a page has doubled. */
@@ -166,8 +166,8 @@ final class HeldInquiry {
         }
 
         /**
-         * Keeps the candidate for the next request, unless a filter decides it. Returns true if the filter says that it
-         * may be held.
+         * Keeps the candidate for the next request, unless the collection's filter is known. Returns true if that
+         * filter shows that the remote peer may hold the document.
          */
         boolean add(DocumentKey key) {
             if (Ablation.NOHELD.isOn() || !context.mayShare(key)) {
@@ -191,8 +191,8 @@ final class HeldInquiry {
         }
 
         /**
-         * Has the remote peer asked about the collection at once, unless its filter is known. A request needs a
-         * candidate, so this adds a placeholder. The response need not be a filter.
+         * Makes the lane ask the remote peer about the collection at once, unless the filter is known. A request needs
+         * a candidate, so this adds a placeholder. The response need not be a filter.
          */
         void requestFilter(String collection) {
             if (!filters.containsKey(collection) && !requested.contains(collection)) {

@@ -35,8 +35,8 @@ final class IndexedBackfill {
     private static final Logger log = Logs.of(IndexedBackfill.class);
 
     /**
-     * The entries of the change index, up to a commit and in its order, that matter to the lane in these collections. A
-     * document may have changed since, and then has another entry after that commit.
+     * The entries of the change index that the lane must send of these collections, up to a commit and in the order of
+     * the index. A document may have changed since, and then has another entry after that commit.
      */
     record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
 
@@ -57,7 +57,7 @@ final class IndexedBackfill {
     private final HeldInquiry.Candidates candidates;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
-    /** The listing reads it off the loop. */
+    /** Volatile, because the listing reads it off the loop. */
     private volatile Phase phase = new Planning();
 
     IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates) {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges scans of the change index and lists of its entries, in the order of the index. To be closed before its
+ * Merges scans of the change index and lists of its entries, in the order of the index. It must be closed before its
  * snapshot.
  */
 final class LaneScan implements AutoCloseable {

@@ -46,7 +46,9 @@ final class LaneSubscriptions {
     /** On the live lane: the collections for which a backfill lane carries the wildcard. */
     private final Set<String> wildcardExcept = new TreeSet<>();
 
-    /** On such a backfill lane: those collections. Empty on every other lane. */
+    /**
+     * On a backfill lane that carries the wildcard for some collections: those collections. Empty on every other lane.
+     */
     private final Set<String> wildcardOnly = new TreeSet<>();
 
     /** The collections that are reopened, until the next CUT. */
@@ -246,7 +248,7 @@ final class LaneSubscriptions {
         return queries;
     }
 
-    /** Whether any subscription is on the collection. */
+    /** Returns whether any subscription applies to the collection. */
     boolean covers(String collection) {
         return !on(collection).isEmpty();
     }
@@ -266,7 +268,8 @@ final class LaneSubscriptions {
     }
 
     /**
-     * Whether the change takes the document out of any one subscription. The others may be cancelled before it is sent.
+     * Returns whether the change takes the document out of at least one subscription. It does not help that another one
+     * still selects the document, since that one may be cancelled before the change is sent.
      *
      * @param isBack whether the document was evicted here, so that the remote peer may hold any earlier version
      */
@@ -297,7 +300,7 @@ final class LaneSubscriptions {
                 .anyMatch(subscription -> subscription.isInFullBackfill() && subscription.selects(record));
     }
 
-    /** What the present subscriptions select. Any thread may test the result. */
+    /** Returns a test for the documents that the present subscriptions select. Any thread may run it. */
     Predicate<Record> selection() {
         List<RemoteSubscription> present = all;
         return record -> present.stream().anyMatch(subscription -> {
@@ -357,7 +360,7 @@ final class LaneSubscriptions {
         return after;
     }
 
-    /** Versions that came from the remote peer after this commit need not be sent back. */
+    /** Returns the commit after which versions that came from the remote peer need not be sent back. */
     long originTrustedAfter(String collection) {
         long after = 0;
         for (RemoteSubscription subscription : on(collection)) {

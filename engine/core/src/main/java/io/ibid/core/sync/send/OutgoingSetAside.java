@@ -46,16 +46,16 @@ final class OutgoingSetAside {
     private final PeerProgress progress;
     private final Runnable onSaved;
 
-    /** Listed documents that are in flight again, each with its lane. */
+    /** The listed documents that are in flight again, each with its lane. */
     private final SortedMap<DocumentKey, Integer> inFlight = new TreeMap<>();
 
     /** Listed documents that a timer is about to clear. */
     private final List<DocumentKey> toClear = new ArrayList<>();
 
-    /** The list as the remote peer knows it. */
+    /** The list in the state that the remote peer knows. */
     private SetAsideList announced = SetAsideList.EMPTY;
 
-    /** The number of its last REFUSED, as the remote peer states it before RESUME. */
+    /** The number of the remote peer's last REFUSED, as that peer states it before RESUME. */
     private long statedReport;
 
     /** Whether this session's reconciliation will have found all unlisted documents when it ends. */
@@ -94,7 +94,7 @@ final class OutgoingSetAside {
         progress.setSetAside(progress.setAside().withOutgoing(list));
     }
 
-    // ---- the start of a session
+    // the start of a session
 
     void setStatedReport(long report) {
         statedReport = report;
@@ -229,8 +229,8 @@ final class OutgoingSetAside {
     }
 
     /**
-     * Whether a crash would lose the record that a document was left out. No CHUNK or CUT may lead the remote peer past
-     * it until then.
+     * Returns whether a crash would lose the record that a document was left out. Until the list is saved, no CHUNK or
+     * CUT may move the remote peer's position past that document.
      */
     boolean isSaving() {
         return unsavedDocuments > 0;
@@ -275,8 +275,8 @@ final class OutgoingSetAside {
     }
 
     /**
-     * Clears a document whose stored version cannot be handed over, unless it is listed for the present user's retained
-     * copy.
+     * Clears a document whose stored version this peer may not send, unless the document is listed for the present
+     * user's retained copy.
      */
     void clearUnlessRetained(DocumentKey key) {
         if (list().contains(key)) {
@@ -354,7 +354,7 @@ final class OutgoingSetAside {
             }
         }
         if (!cleared.isEmpty() && now.hasUnlisted() && !isFindingUnlisted && now.isHalfEmpty()) {
-            // From a timer, since the session must outlive the message that it is handling.
+            // The session fails from a timer, since it must outlive the message that it is handling.
             host.env()
                     .timers()
                     .after(

@@ -26,7 +26,7 @@ final class RemoteEvictions {
         lastForget = forget;
     }
 
-    /** The remote peer reports further evictions only after a CUT has confirmed these. */
+    /** Returns whether reported evictions wait for a CUT. The remote peer reports further ones only after that CUT. */
     boolean awaitsCut() {
         return !documents.isEmpty() && confirmedForget < lastForget;
     }

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the remote peer has kept of interrupted sessions, as its STAGED names it. The sender picks documents as if there
- * were nothing; only {@link EntryBuffer} replaces equal entries by references. So a stale or lost offer costs bytes and
- * never changes a result. Loop only.
+ * The changes that the remote peer has kept from interrupted sessions, as its STAGED names them. The sender picks
+ * documents as if the peer had kept nothing; only {@link EntryBuffer} replaces equal entries by references. So a stale
+ * or lost offer costs bytes and never changes a result. Loop only.
  */
 final class RemoteStaging {
     /**
@@ -67,7 +67,7 @@ final class RemoteStaging {
         }
     }
 
-    /** Whether the remote peer keeps something until a CUT tells it that the transfer is over. */
+    /** Returns whether the remote peer keeps staged changes until a CUT shows that the transfer is over. */
     boolean awaitsCut() {
         return phase == Phase.OFFERED;
     }

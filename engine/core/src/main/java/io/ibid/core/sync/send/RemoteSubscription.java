@@ -24,20 +24,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteSubscription {
     enum Phase implements CheckedPhase<Phase> {
-        /** On no lane yet. */
+        /** The subscription is on no lane yet. */
         NEW,
         /**
          * Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT.
          */
         UNRECONCILED,
-        /** Waits for {@link SendReconciliation}. Its lane does not scan, and gets no CUT. */
+        /** The subscription waits for {@link SendReconciliation}. Its lane does not scan, and gets no CUT. */
         RECONCILING,
         /**
-         * Is sent the differences that the reconciliation found, and the changes since. All later departures were
-         * tracked.
+         * The lane sends the differences that the reconciliation found, and the changes since. All later departures
+         * were tracked.
          */
         RECONCILED,
-        /** Is sent all changes after {@link #since}. Documents may have left it untracked. */
+        /** The lane sends all changes after {@link #since}. Documents may have left the subscription untracked. */
         BACKFILLING,
         /** Complete up to the resume token. Documents may have left it between the sessions. */
         RESUMED,
@@ -62,8 +62,7 @@ final class RemoteSubscription {
     private Phase phase = Phase.NEW;
 
     /**
-     * Our commit up to which the remote peer has what the query selects, counting the unit in flight; 0 if it has
-     * nothing.
+     * Our commit up to which the remote peer has the query's documents, counting the unit in flight; 0 if it has none.
      */
     private long since;
 
@@ -130,8 +129,8 @@ final class RemoteSubscription {
     }
 
     /**
-     * @param commit the remote peer has, or is queued to get, all that the query selected at this commit; 0 if it has
-     *     nothing
+     * @param commit the remote peer has, or is queued to get, every document that the query selected at this commit; 0
+     *     if it has none
      */
     void finishReconciliation(long commit) {
         transitionTo(commit > 0 ? Phase.RECONCILED : Phase.BACKFILLING);
@@ -146,8 +145,9 @@ final class RemoteSubscription {
     }
 
     /**
-     * Whether the remote peer still has what it sent us before this session is known only if both directions have a
-     * resume token. Its token shows that it has reported its evictions, and ours that it was not rolled back.
+     * Stops assuming that the remote peer still has the versions that it sent us before this session, unless both
+     * directions have a resume token. The peer's token shows that it has reported its evictions, and our token would
+     * reveal that the peer was rolled back.
      */
     void distrustOriginUpTo(long head, boolean lacksOwnToken) {
         if (!isComplete() || lacksOwnToken) {
@@ -202,8 +202,8 @@ final class RemoteSubscription {
     }
 
     /**
-     * A document that changed after this commit may have left the subscription untracked; {@link Long#MAX_VALUE} if
-     * none can have.
+     * Returns the commit after which a changed document may have left the subscription untracked;
+     * {@link Long#MAX_VALUE} if none can have.
      */
     long departuresUnknownAfter() {
         return phase == Phase.RECONCILED || phase == Phase.LIVE ? Long.MAX_VALUE : since();

@@ -28,7 +28,10 @@ import org.slf4j.Logger;
 final class RemoteSubscriptions {
     private static final Logger log = Logs.of(RemoteSubscriptions.class);
 
-    /** The memory of a compiled query for each character of its text, roughly. A quoted one is only held twice. */
+    /**
+     * The approximate memory of a compiled query for each character of its text. A character in quotes is only stored
+     * twice.
+     */
     private static final int BYTES_PER_CHAR = 16;
 
     private static final int BYTES_PER_QUOTED_CHAR = 2;
@@ -169,7 +172,7 @@ final class RemoteSubscriptions {
 
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
-            // A server that cannot prove its role asks all the same. It is served like a device.
+            // A server that cannot prove its role subscribes to everything too. It is served like a device.
             boolean isUnprovenServer = context.remote().claimsServer()
                     && context.remote().grant().permissions().readsEverything();
             if (!context.remote().isServer() && !isUnprovenServer) {

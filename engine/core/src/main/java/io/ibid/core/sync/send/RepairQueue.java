@@ -25,7 +25,8 @@ final class RepairQueue {
     private final Writer writer;
     private final StoreId remote;
 
-    // A repair moves from unsent to sent, at the CUT on to closed, and at the ACK out of the store.
+    // A repair is first in {@code unsent}, and then in {@code sent}. The CUT moves it to {@code closed}, and the ACK
+    // removes it from the store.
     private final Set<DocumentKey> unsent = new TreeSet<>();
     private final Set<DocumentKey> sent = new TreeSet<>();
     private List<DocumentKey> closed = new ArrayList<>();
@@ -35,7 +36,7 @@ final class RepairQueue {
 
     private boolean isLoading;
 
-    /** Starts small and doubles, so that a short session completes a batch too. */
+    /** The size starts small and doubles, so that a short session completes a batch too. */
     private int batchSize = SyncThreshold.FIRST_REPAIRS.intValue();
 
     RepairQueue(Writer writer, StoreId remote) {
@@ -102,7 +103,10 @@ final class RepairQueue {
         return sent.contains(key);
     }
 
-    /** Whether the next batch waits for an ACK. That takes a CUT, even if no document of this batch could be sent. */
+    /**
+     * Returns whether the next batch waits for an ACK. The ACK needs a CUT, even if no document of this batch could be
+     * sent.
+     */
     boolean isWaitingForAck() {
         return hasOverflowed && unsent.isEmpty() && !sent.isEmpty();
     }

@@ -45,7 +45,7 @@ final class RetainedOffers {
     private static final long FIRST_RETRY_MS = 2_000;
     private static final long RETRY_MS_MAX = 60_000;
 
-    /** Keeps the retries of many refused copies to a few bytes a second. */
+    /** The least delay for each refused copy, which keeps the retries of many copies to a few bytes a second. */
     private static final long RETRY_MS_PER_DOCUMENT = 1_000;
 
     private final SendContext context;
@@ -58,21 +58,21 @@ final class RetainedOffers {
 
     private Scan scan = Scan.BEHIND;
 
-    /** The next step for each document that the remote peer's answers have named. */
+    /** The next step for each document that the remote peer's responses have named. */
     private final NavigableMap<DocumentKey, Step> queued = new TreeMap<>();
 
-    /** Sent since the last CUT. */
+    /** The offers that were sent since the last CUT. */
     private final Map<DocumentKey, Offer> open = new TreeMap<>();
 
-    /** Closed by a CUT whose unit is not acknowledged yet. */
+    /** The offers of the unit that a CUT has closed and that is not acknowledged yet. */
     private final Map<DocumentKey, Offer> closed = new TreeMap<>();
 
-    /** Refused or unsendable in this session. The scan skips these. */
+    /** The offers that were refused or could not be sent in this session. The scan skips them. */
     private final Map<DocumentKey, Offer> refused = new TreeMap<>();
 
     /**
-     * Questions about other users' copies that wait for the next unit. Their refusals must not overflow a REFUSED,
-     * which would hold back the present user.
+     * The documents whose copies belong to other users, and whose probes wait for the next unit. The refusals of these
+     * probes must not overflow a REFUSED, which would hold back the present user's commits.
      */
     private final List<DocumentKey> postponed = new ArrayList<>();
 
@@ -85,14 +85,14 @@ final class RetainedOffers {
         BEHIND,
         CAUGHT_UP,
         /**
-         * Starts again from the first entry after the next ACK. Not earlier: a document may be needed only a few times
-         * in one unit.
+         * The scan starts again from the first entry after the next ACK. It must not start earlier, because a document
+         * may be needed only a few times in one unit.
          */
         RESTART_PENDING
     }
 
     private enum Step {
-        /** Not chosen yet: it depends on the remote peer's role and on who may write the document. */
+        /** The step is not chosen yet. It depends on the remote peer's role, and on who may write the document. */
         START,
         QUESTION,
         FIRST_DIGEST,
@@ -102,8 +102,8 @@ final class RetainedOffers {
     }
 
     /**
-     * @param copies those that were offered: a later eviction of the document replaces one
-     * @param isOfOthers whether none of them is the present user's
+     * @param copies the copies that were offered; a later eviction of the document replaces one
+     * @param isOfOthers whether none of the copies belongs to the present user
      */
     private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {
         Offer {
@@ -231,7 +231,10 @@ final class RetainedOffers {
                     .orElse(Permissions.ALL);
         }
 
-        /** A refusal names only the document, so the present user's copy is asked about alone. */
+        /**
+         * Asks a server whether it has the changes of copies that may not be sent. A refusal names only the document,
+         * so the present user's copy is asked about alone.
+         */
         private void ask(DocumentKey key, List<Copy> all) {
             List<Copy> present = all.stream().filter(this::isPresent).toList();
             if (!present.isEmpty()) {
@@ -294,14 +297,14 @@ final class RetainedOffers {
         askedBytes = 0;
     }
 
-    /** A remote peer asks by FORGET for what it has refused and would accept now. */
+    /** Offers the refused documents again that the remote peer names in FORGET, because it would accept them now. */
     void on(Message.Forget forget) {
         forget.documents().stream()
                 .filter(context.setAside()::isListed)
                 .forEach(key -> queued.putIfAbsent(key, Step.START));
     }
 
-    /** The remote peer has dropped all entries of these documents from the unit. */
+    /** Handles a NEED, with which the remote peer has dropped all entries of these documents from the unit. */
     void on(Message.Need need) {
         for (Message.NeededDocument wanted : need.documents()) {
             Offer offer = closed.remove(wanted.key());
@@ -312,7 +315,8 @@ final class RetainedOffers {
     }
 
     /**
-     * The remote peer has left these documents out of the unit that it is about to acknowledge. Their copies stay.
+     * Handles a REFUSED. The remote peer has left these documents out of the unit that it is about to acknowledge, so
+     * their copies stay.
      *
      * @return the documents of which only other users' copies were offered
      */
@@ -328,7 +332,7 @@ final class RetainedOffers {
             }
         }
         if (report.isTruncated() && !closed.isEmpty()) {
-            // Any other one may have been refused too. With fewer refusals, the next round will tell.
+            // Any other offer may have been refused too. The next round has fewer refusals, and will show that.
             closed.clear();
             scan = report.documents().isEmpty() ? scan : Scan.RESTART_PENDING;
         }
@@ -343,8 +347,8 @@ final class RetainedOffers {
     }
 
     /**
-     * Another peer may bring a server the refused changes. The server reports that only for listed documents that this
-     * peer may read.
+     * Schedules another offer of refused copies, since another peer may have brought the server their changes. The
+     * server reports that by itself only for listed documents that this peer may read.
      */
     private void scheduleRetry() {
         long documents =
@@ -381,7 +385,8 @@ final class RetainedOffers {
             } else if (offer.step != Step.COPY || remote.isServer()) {
                 confirmed.addAll(offer.copies);
             } else if (!open.containsKey(key)) {
-                // An open offer may be of a newer copy. A NEED of that one must not pass for a refusal of this one.
+                // An open offer may carry a newer copy. A NEED for the newer copy must not be mistaken for a refusal of
+                // this one.
                 queued.put(key, Step.SECOND_DIGEST);
             }
         });
@@ -389,7 +394,8 @@ final class RetainedOffers {
         postponed.forEach(key -> queued.putIfAbsent(key, Step.START));
         postponed.clear();
         release(confirmed);
-        // The remote peer assumes that we hold what we sent it. A release reports the eviction again by itself.
+        // The remote peer assumes that we hold the copies that we have sent. A released copy is reported as evicted by
+        // its commit, but these are not released.
         if (!lacking.isEmpty()) {
             context.session().reportEvicted(lacking);
         }

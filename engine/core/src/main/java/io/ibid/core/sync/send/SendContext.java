@@ -16,7 +16,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the parts of one {@link Sender} share. Loop only.
+ * The objects that the parts of one {@link Sender} share. Loop only.
  *
  * @param wake schedules a step of the {@link SendPump}
  */

@@ -38,16 +38,19 @@ final class SendLane {
     private @Nullable SendQueue queue;
 
     /**
-     * While a resumed lane rescans what an earlier session has sent: the checkpoint up to which the remote peer has
-     * staged that.
+     * The checkpoint up to which the remote peer has staged the changes of an earlier session. It is set while a
+     * resumed lane scans those changes again.
      */
     private Message.@Nullable Checkpoint stagedUpTo;
 
-    /** Up to here the stream holds all departures. Null until the unit has had a full page of HELD candidates. */
+    /**
+     * The position up to which the stream holds all departures. Null until the unit has had a full page of HELD
+     * candidates.
+     */
     private Message.@Nullable ScanPosition checked;
 
     /**
-     * Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at
+     * Tombstones older than this hour are not sent to a peer that starts with nothing, since it would purge them at
      * once.
      */
     private long oldestTombstoneHour;
@@ -143,7 +146,7 @@ final class SendLane {
         rewindTo(subscriptions.hasReopenedCollection() ? 0 : reconciledAt);
     }
 
-    /** Applies until the next CUT. */
+    /** Leaves out the tombstones that are older than this hour, until the next CUT. */
     void skipTombstonesBefore(long hour) {
         oldestTombstoneHour = hour;
     }
@@ -164,7 +167,7 @@ final class SendLane {
         }
     }
 
-    /** Must be called before the lane is discarded. */
+    /** Returns the shortlist's memory. Must be called before the lane is discarded. */
     void dropShortlist() {
         if (indexed != null) {
             indexed.close();
@@ -280,8 +283,8 @@ final class SendLane {
             case SendQueue.Needed needed ->
                 appendOnce(item.key(), record, new Known.ByVector(needed.vector()), Delivery.CONTENT);
             case SendQueue.Retry(DocumentKey key) -> {
-                // A delta without content, which the peer refuses, accepts as known, or answers with NEED.
-                // A tombstone goes whole.
+                // The delta has no content. The peer refuses it, accepts it as known, or responds with NEED. A
+                // tombstone is sent whole.
                 Known base = record.isTombstone() ? Known.NOTHING : new Known.ByVector(record.vv());
                 stream.append(key, record, base, Delivery.CONTENT);
             }
@@ -331,7 +334,7 @@ final class SendLane {
         return true;
     }
 
-    /** Scans on from the position. Returns whether the scan has reached the snapshot's commit. */
+    /** Continues the scan, and returns whether it has reached the snapshot's commit. */
     private boolean scan(Published snapshot) {
         if (subscriptions.isEmpty()) {
             return true;
@@ -423,7 +426,10 @@ final class SendLane {
         return true;
     }
 
-    /** Whether the remote peer may lack this change, as far as the index entry tells without reading the document. */
+    /**
+     * Returns whether the remote peer may lack this change, as far as the index entry shows without reading the
+     * document.
+     */
     private boolean mayBeNew(ChangeEntry entry) {
         return !entry.evicted()
                 && entry.commit() > subscriptions.since(entry.key().collection())
@@ -451,14 +457,16 @@ final class SendLane {
         } else if (entry.commit() > base && !isStaged(entry.commit(), entry.key())) {
             stream.append(key, record, guessKnown(key, base), Delivery.DIGEST_IF_LAZY);
             if (SyncThreshold.TRACKED_DOCUMENT_BYTES.isExceededBy(record.sizeBytes())) {
-                // Sent whole after each change, a document that changes faster than it travels would keep the unit open
-                // for ever.
+                // A document that changes faster than it travels would keep the unit open for ever if it were sent
+                // whole after each change.
                 queue().noteSent(key, record.commit());
             }
         }
     }
 
-    /** What the remote peer probably has of a selected document, counting what this unit has carried. */
+    /**
+     * Returns the version of a selected document that the remote peer probably has, counting the entries of this unit.
+     */
     private Known guessKnown(DocumentKey key, long base) {
         long sentAt = queue == null ? 0 : queue.sentAt(key);
         if (sentAt > base) {

@@ -151,8 +151,8 @@ final class SendLanes {
     // ---- state of all lanes
 
     /**
-     * The live lane, then the backfills by how little they have sent. They share one pacing window, and a large one
-     * must not starve the rest.
+     * Returns the live lane, and then the backfills that have sent least first. They share one pacing window, and a
+     * large backfill must not starve the others.
      */
     List<SendLane> inTurn() {
         if (!hasBackfill()) {
@@ -169,8 +169,8 @@ final class SendLanes {
     }
 
     /**
-     * Whether a CUT may close this lane and the live one. Until a subscription is complete, only a CUT that completes
-     * one may: the remote peer would apply the live lane's documents without those that they depend on.
+     * Returns whether a CUT may close this lane and the live lane. While no subscription is complete, a CUT must
+     * complete one. Otherwise the remote peer would apply the live lane's documents without those that they depend on.
      */
     boolean mayCut(SendLane lane) {
         return !live.subscriptions().isEmpty()

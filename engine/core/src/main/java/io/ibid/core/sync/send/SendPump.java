@@ -35,7 +35,7 @@ final class SendPump {
         SCHEDULED
     }
 
-    /** When an empty unit may be closed in a crowded database. */
+    /** Whether an empty unit may be closed while the database has many sessions. */
     private enum Heartbeat {
         /** No empty unit is known to wait. */
         NONE,
@@ -43,7 +43,7 @@ final class SendPump {
          * An empty unit waits for the keepalive timer, so that its CUT shares a frame with the PING, or replaces it.
          */
         DEFERRED,
-        /** The keepalive timer has fired since. */
+        /** The keepalive timer has fired, so the empty unit may be closed. */
         ALLOWED
     }
 
@@ -188,8 +188,8 @@ final class SendPump {
     // ---- one step
 
     /**
-     * The lanes advance only when every commit has been checked for departures, so a CUT never passes an unchecked
-     * commit.
+     * Does one step. The lanes advance only when every commit has been checked for departures, so a CUT never passes an
+     * unchecked commit.
      */
     private void step() {
         if (departures.isOverrun()) {
@@ -218,8 +218,8 @@ final class SendPump {
     }
 
     /**
-     * A large commit can take any number of documents out of a subscription. They are sent as they are found, to bound
-     * the memory.
+     * Sends departures as they are found, to bound the memory. A large commit can take any number of documents out of a
+     * subscription.
      */
     private void drainFullQueues(Published snapshot) {
         for (SendLane lane : lanes.withFullQueue()) {

@@ -25,7 +25,7 @@ final class SendQueue {
      */
     record Retry(DocumentKey key) implements Item {}
 
-    /** The remote peer has evicted the document. It is sent whole if a subscription selects it. */
+    /** The remote peer has evicted the document. The document is sent whole if a subscription selects it. */
     record Evicted(DocumentKey key) implements Item {}
 
     /**
@@ -76,7 +76,7 @@ final class SendQueue {
         return evicted.size();
     }
 
-    /** Counts only stale documents. The other kinds are bounded where they are added. */
+    /** Returns whether too many stale documents are queued. The other kinds are bounded where they are added. */
     boolean isFull() {
         return SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(stale.size());
     }
@@ -88,8 +88,8 @@ final class SendQueue {
     }
 
     /**
-     * True for all documents once there are too many arrivals to track: sending them whole costs less than rounds of
-     * NEED.
+     * Returns true for all documents once there are too many arrivals to track. Sending them whole then costs less than
+     * rounds of NEED.
      */
     boolean mayHaveArrived(DocumentKey key) {
         return hasTooManyArrivals() || arrivals.contains(key);
@@ -99,7 +99,7 @@ final class SendQueue {
         return SyncThreshold.TRACKED_DOCUMENTS.isExceededBy(arrivals.size());
     }
 
-    /** Once there are too many to track, a document may be sent twice. */
+    /** Notes the version that was sent. Once there are too many to track, a document may be sent twice. */
     void noteSent(DocumentKey key, long commit) {
         if (!SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(sent.size())) {
             sent.put(key, commit);

@@ -106,7 +106,7 @@ final class SendReconciliation {
     private final SendLanes lanes;
     private final SendPump pump;
 
-    /** A timer or scan whose run is no longer the current one does nothing. */
+    /** The running reconciliation; null for none. A timer or a scan of any other run does nothing. */
     private @Nullable Run current;
 
     /**
@@ -180,7 +180,7 @@ final class SendReconciliation {
         queuedOpens.put(subscription.id(), theirs);
     }
 
-    /** Must follow every event that can end a run. */
+    /** Starts the next queued reconciliation. Must follow every event that can end a run. */
     private void openQueued() {
         while (current == null && !queuedOpens.isEmpty()) {
             Map.Entry<Long, Fingerprint> next = queuedOpens.pollFirstEntry();
@@ -236,7 +236,7 @@ final class SendReconciliation {
 
     // ---- comparing
 
-    /** The subscription selects too many documents to compare. */
+    /** Declines the reconciliation, because the subscription selects too many documents to compare. */
     private void decline(Run run) {
         sendWithTimeout(run, new ReconStep.Declined());
         finishWithoutComparing(run.subscription);
@@ -327,7 +327,10 @@ final class SendReconciliation {
         finish(subscription, 0, List.of());
     }
 
-    /** The remote peer has all that the subscription selected at the commit, except the missing documents. */
+    /**
+     * Ends the run. The remote peer has every document that the subscription selected at the commit, except the missing
+     * ones.
+     */
     private void finish(RemoteSubscription subscription, long commit, List<Message.NeededDocument> missing) {
         current = null;
         SendLane lane = lanes.of(subscription);

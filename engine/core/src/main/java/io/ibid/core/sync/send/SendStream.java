@@ -70,8 +70,8 @@ final class SendStream {
     private long documentsSinceCut;
     private long bytesSinceCut;
     /**
-     * Whether the live lane is paced from its first byte until its first CUT. That is so unless the last session has
-     * delivered everything, since this link may not last for one large frame.
+     * Whether the live lane is paced from its first byte until its first CUT. It is, unless the last session delivered
+     * everything, because this link may break before one large frame has crossed it.
      */
     private boolean isCatchingUp;
 
@@ -81,7 +81,7 @@ final class SendStream {
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable RecentShapes shapes;
 
-    /** Likewise. */
+    /** Also allocated on demand and dropped at the CUT. */
     private @Nullable WriteRightsHistory rightsHistory;
 
     /** @param tagChanges called once for each CHUNK, which carries the result */
@@ -104,7 +104,7 @@ final class SendStream {
         return number == 0;
     }
 
-    /** Grows whenever the lane adds to its unit. */
+    /** Returns a number that grows whenever the lane adds to its unit. */
     long sequence() {
         return sentChunks;
     }
@@ -174,9 +174,10 @@ final class SendStream {
     }
 
     /**
-     * A receiver ignores the forbidden deletion of a document that it lacks, although a neighbour may bring that
-     * document later. So a wider login sends the tombstone again. And the deletion of a document that may exist
-     * elsewhere must stay undelivered, so its digest follows, which a server does refuse.
+     * Handles the tombstone of a document that our login may not write. A receiver ignores such a deletion if it lacks
+     * the document, although a neighbour may bring that document later. So the collection gets a tag, by which a wider
+     * login sends the tombstone again. If the document may exist elsewhere, the deletion must also stay undelivered. So
+     * its digest follows, which a server does refuse.
      */
     private void onForbiddenDeletion(Record tombstone) {
         context.tags().include(tombstone.key().collection());
@@ -205,7 +206,8 @@ final class SendStream {
         String collection = key.collection();
         if (!access.isInScope(remote, collection)) {
             if (context.statistics().countWithheldByScope(collection) == 1) {
-                // A server takes every collection unasked, and a device may get a BigPeerOnly collection from there.
+                // Two cases need no warning: a server subscribes to every collection, and a device may get a
+                // BigPeerOnly collection from its server.
                 SyncScope scope = access.scopes().of(collection);
                 boolean isMeant = remote.isServer() || remote.claimsServer() || scope == SyncScope.BIG_PEER_ONLY;
                 log.atLevel(isMeant ? Level.DEBUG : Level.WARN)
@@ -295,8 +297,8 @@ final class SendStream {
     // ---- checkpoints
 
     /**
-     * Records that the stream holds all that the scan must send up to this document of the commit. The CHUNK that sends
-     * the last of those bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
+     * Records that the stream holds all entries of the scan up to this document of the commit. The CHUNK that sends the
+     * last of those bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
     void checkpoint(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {
         if (!isLive() || context.remote().resumesTransfers()) {
@@ -324,8 +326,8 @@ final class SendStream {
     }
 
     /**
-     * The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a
-     * CUT.
+     * Called when the remote peer has put the entries of an earlier session on the lane. They count as in flight until
+     * an ACK, and need a CUT.
      */
     void onResumed() {
         sentChunks++;

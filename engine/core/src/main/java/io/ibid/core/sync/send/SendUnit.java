@@ -23,15 +23,15 @@ import java.util.TreeMap;
 final class SendUnit {
     private static final long DIGEST_WINDOW_MS = 100;
     /**
-     * Bounds {@link #needsByDocument}, since the true number is unknown. The responses stay staged, so a session that
-     * reaches it has made progress.
+     * Bounds {@link #needsByDocument} for a resumed lane, whose true number of entries is unknown. The entries that
+     * NEED requests stay staged, so a session that reaches the bound has made progress.
      */
     private static final long RESUMED_ENTRIES_MAX = 100_000;
 
     private enum Phase implements CheckedPhase<Phase> {
         /** Every CUT was acknowledged. */
         OPEN,
-        /** A CUT is unanswered. CHUNKs that are sent now belong to the next unit. */
+        /** A CUT awaits its response. CHUNKs that are sent now belong to the next unit. */
         AWAITING_ANSWER,
         /** The remote peer has answered with NEED and applied nothing. The next CUT closes the same unit again. */
         RESENDING;
@@ -87,7 +87,7 @@ final class SendUnit {
     private final Map<DocumentKey, Integer> needsByDocument = new TreeMap<>();
 
     private long needs;
-    /** How many entries of earlier sessions NEED may name besides. */
+    /** How many entries of earlier sessions NEED may name in addition to those of this unit. */
     private long earlierEntries;
 
     void start(long commit, long nowMs) {
@@ -127,7 +127,9 @@ final class SendUnit {
         }
     }
 
-    /** A lane continues from a checkpoint, so NEED may name entries that an earlier session has sent. */
+    /**
+     * Called when a lane continues from a checkpoint, so that NEED may name entries that an earlier session has sent.
+     */
     void onLaneResumed() {
         earlierEntries = RESUMED_ENTRIES_MAX;
     }
@@ -208,8 +210,8 @@ final class SendUnit {
     }
 
     /**
-     * The commit up to which the remote peer has everything: what it has acknowledged, and later commits that came from
-     * it.
+     * Returns the commit up to which the remote peer has everything. That includes later commits than its last ACK, if
+     * they all came from that peer.
      */
     long syncedUpTo() {
         if (extent != Extent.LIVE_LANE) {

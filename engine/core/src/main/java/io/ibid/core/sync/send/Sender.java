@@ -107,7 +107,10 @@ public final class Sender {
         this.reconciliation = new SendReconciliation(context, subscriptions, lanes, pump);
     }
 
-    /** With many sessions, a write that takes the lock by itself would wait for a long turn of the loop. */
+    /**
+     * Submits a short write. With many sessions, a write that takes the lock by itself would wait for a long iteration
+     * of the loop.
+     */
     private void submitShort(Decision decision, Consumer<Decided> done) {
         if (session.isCrowded()) {
             host.writer().submitShared(decision, done);
@@ -196,7 +199,8 @@ public final class Sender {
                 openLane(lanes.live(), snapshot);
             }
             if (reopened != null) {
-                // One lane, so that the reopened collection does not arrive before what it depends on.
+                // They share one lane, so that the reopened collection does not arrive before the documents that it
+                // depends on.
                 reopened.subscriptions().addAll(subscriptions.withoutLane());
                 openLane(reopened, snapshot);
             } else if (!repeatsCompleteQuery(resume)) {
@@ -247,8 +251,8 @@ public final class Sender {
         if (reset != null) {
             session.send(reset);
         }
-        // Also for a missing or rejected token: the remote peer's backup may be older than its first token, or than our
-        // history.
+        // This also applies to a missing or rejected token. The remote peer's backup may be older than its first token,
+        // or than our history.
         if (host.progress(remote).mayHaveRolledBack(resume.commit())) {
             host.deliveries().onRollback(remote, resume.commit());
         }
@@ -330,9 +334,9 @@ public final class Sender {
     }
 
     /**
-     * Whether this side can name all evictions that an interrupted lane may contain. The remote peer would never send
-     * back one that is left out. A server with a resume token resumes regardless, since its devices rely on that over
-     * bad links, and reconciles afterwards.
+     * Returns whether this peer can name all its evictions that an interrupted lane may contain. The remote peer would
+     * never send back a document that is left out. A server with a resume token resumes regardless, since its devices
+     * rely on that over bad links, and reconciles afterwards.
      */
     private boolean canReportEvictions(Published snapshot) {
         return !hasTooManyEvictions(snapshot)
@@ -443,7 +447,7 @@ public final class Sender {
 
     public void on(Message.Refused refused) {
         if (isResumed()) {
-            // We never sent the others. Listing them would tell the remote peer that they exist.
+            // We never sent the unreadable documents. Listing them would reveal to the remote peer that they exist.
             Message.Refused readable = new Message.Refused(
                     refused.report(),
                     refused.isTruncated(),
@@ -560,7 +564,7 @@ public final class Sender {
     }
 
     /**
-     * Learns of the commits up to this one, none of which may concern it. A sender that is caught up passes them
+     * Notes the commits up to this one, none of which may concern this sender. A sender that is caught up passes them
      * without reading them.
      */
     public void skipTo(long commit, List<SkippedDocuments> documents) {
@@ -611,7 +615,10 @@ public final class Sender {
 
     // ---- repairs
 
-    /** For changes that the remote peer probably has. It requests the others by NEED. */
+    /**
+     * Sends the next unit as digests, because the remote peer probably has its changes. The peer requests the others by
+     * NEED.
+     */
     public void sendNextUnitAsDigests() {
         if (isStreaming() && remote.supportsLazyPush()) {
             lanes.live().stream().sendDigestsUntilCut();
@@ -722,7 +729,7 @@ public final class Sender {
         }
     }
 
-    /** Static because the result outlives the session, and must not keep the sender in memory. */
+    /** This is static because the result outlives the session, and must not keep the sender in memory. */
     private static Predicate<Record> readable(Predicate<Record> selected, Access access, RemotePeer reader) {
         return record -> selected.test(record) && access.mayRead(reader, record.key());
     }
@@ -730,8 +737,8 @@ public final class Sender {
     // ---- status
 
     /**
-     * What the remote peer's application subscribes to. Empty for a server, which subscribes to everything without a
-     * query.
+     * Returns the subscriptions of the remote peer's application. The list is empty for a server, which subscribes to
+     * everything without a query.
      */
     public List<SubscriptionQuery> queries() {
         return subscriptions.queries();
@@ -753,7 +760,10 @@ public final class Sender {
                 && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(context.nowMs() - unit.lastCutAtMs());
     }
 
-    /** Some documents that our own login cannot hand over. */
+    /**
+     * Returns some of the documents that our own login may not write, and that have no signature with which to pass
+     * them on.
+     */
     public List<DocumentKey> unsigned() {
         try (Published now = host.published()) {
             return host.access()

@@ -18,14 +18,14 @@ public final class SenderStatistics {
     private long unacknowledgedDocuments;
     private long unacknowledgedBytes;
 
-    // The part of those that a CUT has closed, and that the next ACK therefore covers.
+    // The part of the unacknowledged documents that a CUT has closed, and that the next ACK therefore covers.
     private long closedDocuments;
     private long closedBytes;
 
     private final SortedMap<String, Withheld> withheldByCollection = new TreeMap<>();
     private long withheldBySubscription;
 
-    /** The last documents that our own login could not hand over. */
+    /** The last documents that our own login could not pass on for lack of a signature. */
     private List<DocumentKey> unsigned = List.of();
 
     void countSentDocument() {
@@ -68,7 +68,7 @@ public final class SenderStatistics {
                 .toList();
     }
 
-    /** The last documents that our own login could not hand over. Some may have been signed and sent since. */
+    /** Returns the last documents that our own login could not pass on. Some may have been signed and sent since. */
     List<DocumentKey> unsigned() {
         return unsigned;
     }

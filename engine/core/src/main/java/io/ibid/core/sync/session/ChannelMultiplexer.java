@@ -24,7 +24,10 @@ import java.util.function.Predicate;
 final class ChannelMultiplexer {
     private final SyncHost host;
     private final List<SideChannel> channels;
-    /** One for each channel, in the same order. Empty before the handshake and after the session has ended. */
+    /**
+     * One handler for each channel, in the same order. The list is empty before the handshake and after the session has
+     * ended.
+     */
     private List<SideChannel.Handler> handlers = List.of();
 
     ChannelMultiplexer(SyncHost host, List<SideChannel> channels) {

@@ -42,13 +42,13 @@ import org.slf4j.Logger;
 public final class CommitDispatcher {
     private static final Logger log = Logs.of(CommitDispatcher.class);
 
-    /** Reading both versions of a document takes as long as so many tests of a condition. */
+    /** Reading both versions of a document takes as long as this many tests of a condition. */
     private static final int TESTS_PER_DOCUMENT = 32;
 
     private final Set<Session> active = new LinkedHashSet<>();
     private final Set<Session> dormant = new LinkedHashSet<>();
 
-    /** The dormant sessions by remote store. There is mostly one, and two while a link is half open. */
+    /** The dormant sessions by remote store. There is usually one, and two while a link is half open. */
     private final Map<StoreId, List<Session>> dormantByStore = new LinkedHashMap<>();
 
     private final SubscriptionIndex index = new SubscriptionIndex();
@@ -112,7 +112,7 @@ public final class CommitDispatcher {
                 .add(session);
     }
 
-    /** No effect on a session that is not dormant. */
+    /** Makes a dormant session active, and has no effect on any other. */
     public void activate(Session session) {
         if (dormant.remove(session)) {
             dormantByStore.computeIfPresent(storeOf(session), (store, sessions) -> {
@@ -128,7 +128,7 @@ public final class CommitDispatcher {
         return Objects.requireNonNull(session.remote()).storeId();
     }
 
-    /** Returns false if any dormant session may still be concerned. */
+    /** Activates the sessions that the commit concerns. Returns false if any dormant session may still be concerned. */
     private boolean activateConcerned(Commit commit) {
         StoreId origin = commit.origin();
         if (origin != null) {

@@ -199,7 +199,7 @@ final class Handshake {
         }
     }
 
-    /** Whether the local clock was corrected since HELLO. Only a new HELLO tells the remote peer. */
+    /** Returns whether the local clock was corrected since HELLO. Only a new HELLO reports that to the remote peer. */
     boolean isSkewCorrected() {
         return received != null && isSkew(received.clockAheadMs) && !isSkew(remoteClockAheadMs());
     }

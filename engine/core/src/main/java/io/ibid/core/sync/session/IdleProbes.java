@@ -19,7 +19,10 @@ final class IdleProbes {
     /** When the unanswered probe was sent. */
     private long probedAtMs = NONE;
 
-    /** Takes the keepalive interval and timeout of a link in use. A probe has their difference for its response. */
+    /**
+     * Takes the keepalive interval and timeout of a link in use. The response to a probe must arrive within their
+     * difference.
+     */
     IdleProbes(long nowMs, long intervalMs, long timeoutMs) {
         this.intervalMs = intervalMs;
         this.timeoutMs = timeoutMs;
@@ -35,7 +38,7 @@ final class IdleProbes {
         probedAtMs = NONE;
     }
 
-    /** @param leads whether this peer probes at each tick; the other one probes only when it has missed that */
+    /** @param leads whether this peer probes at each tick; the other peer probes only when it has missed that probe */
     Keepalive.Verdict check(long nowMs, long silentMs, boolean leads) {
         long responseMs = timeoutMs - intervalMs;
         if (probedAtMs != NONE) {

@@ -8,9 +8,10 @@ import io.ibid.core.threshold.TransportThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline.
- * They follow the link's {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline.
- * While either peer runs in the background profile, {@link IdleProbes} take over whenever the link is idle. Loop only.
+ * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. The
+ * timeouts follow the link's {@link Inflow}: every byte ends a silence, and the bytes of a handshake extend its
+ * deadline. While either peer runs in the background profile, {@link IdleProbes} take over whenever the link is idle.
+ * Loop only.
  */
 final class Keepalive {
     sealed interface Verdict {}
@@ -23,7 +24,10 @@ final class Keepalive {
         }
     }
 
-    /** Not a protocol violation: the remote peer or the network may just be slow. */
+    /**
+     * The handshake has taken too long. That is no protocol violation, since the remote peer or the network may just be
+     * slow.
+     */
     record HandshakeTimeout(String cause) implements Verdict {}
 
     /** This peer's part in probing an idle link. */
@@ -50,7 +54,8 @@ final class Keepalive {
     private long lastPingMs;
 
     /**
-     * The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead.
+     * The factor by which the interval is stretched. It never decreases, since a link that was rightly silent would
+     * then count as dead.
      */
     private int factor = 1;
 
@@ -58,7 +63,7 @@ final class Keepalive {
     private enum Traffic {
         NONE,
         ANSWERED,
-        /** Nothing has arrived since this peer last sent. That outlasts a check. */
+        /** Nothing has arrived since this peer last sent. A check does not reset this state. */
         UNANSWERED
     }
 
@@ -104,7 +109,7 @@ final class Keepalive {
         lastSentMs = nowMs;
     }
 
-    /** The multiple of the interval that bounds the cost of so many sessions. */
+    /** Returns the factor for the interval that bounds the cost of probing so many sessions. */
     static int factorFor(int sessions) {
         SyncThreshold step = SyncThreshold.KEEPALIVE_SESSIONS;
         return step.isExceededBy(sessions)
@@ -193,8 +198,8 @@ final class Keepalive {
     }
 
     /**
-     * The remote peer is a stranger until its HELLO, so the extension is bounded. Its RESUME also waits for our own
-     * HELLO to cross.
+     * Returns a timeout if HELLO or RESUME is late. The remote peer is unauthenticated until its HELLO, so slow bytes
+     * extend that deadline only up to a bound. Its RESUME also has to wait for our own HELLO to cross the link.
      */
     private @Nullable HandshakeTimeout checkHandshake(long nowMs, boolean hasHello, Inflow inflow) {
         SyncThreshold timeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;

@@ -24,12 +24,13 @@ final class Pacer {
     private static final long INITIAL_WINDOW_BYTES = 4 << 10;
     private static final long MIN_WINDOW_BYTES = 2 << 10;
 
-    /** About one TCP segment. Smaller pieces would spend more than 3% on their headers. */
+    /** The least size of a piece, about one TCP segment. Smaller pieces would spend more than 3% on their headers. */
     private static final int MIN_PIECE_BYTES = 1_440;
 
     /**
-     * The live lane may have so many windows in flight. It then finds capacity while other data fills the window, and a
-     * late response does not leave the link idle. No change can overtake it, so a shorter queue would gain little.
+     * The live lane may have this many windows in flight. It then finds capacity while other data fills the window, and
+     * a late response does not leave the link idle. No change can overtake the live lane, so a shorter queue would gain
+     * little.
      */
     private static final int LIVE_WINDOWS = 4;
 
@@ -80,8 +81,8 @@ final class Pacer {
     private final Clock clock;
 
     /**
-     * A radio's route never grows, and a late response mostly waited for the other direction. So its base never rises,
-     * nor its window leaps.
+     * Whether the link is a radio. A radio's route never grows, and a late response has usually waited for the other
+     * direction. So its base round trip never rises, and its window at most doubles.
      */
     private final boolean isRadio;
 
@@ -89,7 +90,7 @@ final class Pacer {
     private final Queue<Probe> probes = new ArrayDeque<>(1);
     private Phase phase = Phase.STARTING;
 
-    /** Far from the payloads of keepalive PINGs, which are times. */
+    /** The payloads start far from those of keepalive PINGs, which are times. */
     private long nextPayload = Long.MIN_VALUE;
 
     // Totals of bulk data. Invariants: arrived <= probed <= sent, and a probe is in flight whenever the allowance is 0.
@@ -130,7 +131,7 @@ final class Pacer {
         return Math.clamp(piece, MIN_PIECE_BYTES, Integer.MAX_VALUE);
     }
 
-    /** Call it after a piece of bulk data was queued. */
+    /** Called after a piece of bulk data was queued. */
     void onSent(int bytes) {
         sentBytes += bytes;
         if (phase == Phase.STARTING && allowance() == 0) {
@@ -139,7 +140,7 @@ final class Pacer {
         probeIfDue();
     }
 
-    /** Takes the response to any PING, and returns whether it has made space for bulk data. */
+    /** Handles the response to any PING, and returns whether it has made space for bulk data. */
     boolean onResponse(long payload) {
         Probe probe = probes.peek();
         if (probe == null || probe.payload() != payload) {
@@ -166,8 +167,8 @@ final class Pacer {
     }
 
     /**
-     * The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the
-     * target delay.
+     * Resizes the window after the link has carried so many bytes in one round trip. The window becomes the bytes that
+     * the link carries in a round trip with the target delay.
      */
     private void resize(long bytes, long roundTripMs, long nowMs) {
         if (bytes == 0) {
@@ -188,7 +189,10 @@ final class Pacer {
         }
     }
 
-    /** A busy processor or a short stall delays some responses too, so the best one of a whole period counts. */
+    /**
+     * Shrinks the window if responses stay late. A busy processor or a short stall also delays some responses, so the
+     * best response of a whole period counts.
+     */
     private void shrinkIfLateForLong(long fittingBytes, long nowMs) {
         Lateness late = lateness == null
                 ? new Lateness(nowMs, fittingBytes)

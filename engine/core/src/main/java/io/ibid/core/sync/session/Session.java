@@ -120,8 +120,8 @@ public final class Session implements Link.Handler, SessionContext {
     private Timers.@Nullable Timer tickTimer;
 
     /**
-     * Whether a side channel has sent, or a sender has seen queued bytes. Otherwise an empty queue is not worth a task
-     * of the loop.
+     * Whether a side channel has sent, or a sender has seen queued bytes. Otherwise the link need not post a task to
+     * the loop when its queue becomes empty.
      */
     private volatile boolean awaitsDrain;
 
@@ -178,7 +178,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** Checked before every event, so nothing is accepted after the expiry. The tick ends an idle session. */
+    /** Runs before every event, so nothing is accepted after the expiry. An idle session ends at its next tick. */
     private void requireUnexpiredGrant() {
         if (remainingGrantMs() <= 0) {
             throw new ProtocolException(
@@ -265,17 +265,17 @@ public final class Session implements Link.Handler, SessionContext {
         });
     }
 
-    /** The local sync scopes have changed. */
+    /** Called when the local sync scopes have changed. */
     public void onFilterChanged() {
         eventIfOpen(() -> sender().onFilterChanged());
     }
 
-    /** The local subscriptions have changed. */
+    /** Called when the local subscriptions have changed. */
     public void onSubscriptionsChanged() {
         eventIfOpen(() -> receiver().onSubscriptionsChanged());
     }
 
-    /** A progressive initial sync has ended, so the sender may continue with what it held back. */
+    /** Called when a progressive initial sync has ended, so that the sender may send the units that it has withheld. */
     public void onProgressiveSyncEnded() {
         if (isOpen()) {
             sender().wake();
@@ -375,7 +375,10 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** The remote peer may send a probe while our HELLO is still arriving, and then reject the link. */
+    /**
+     * Returns whether the message proves that the remote peer has admitted the link. A PING request does not: the peer
+     * may send one while our HELLO is still arriving, and then reject the link.
+     */
     private static boolean showsAdmission(Message message) {
         return message instanceof Message.Ping ping ? ping.isReply() : !(message instanceof Message.Fault);
     }
@@ -441,8 +444,8 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     /**
-     * Side channels wait for the sender to start, or they would fill the first window of each session, and short
-     * sessions whole.
+     * Side channels wait until the sender has started. Otherwise they would fill the first window of each session, and
+     * all of a short session.
      */
     int sideChannelAllowance() {
         return isOpen() && sender().isStreaming() ? bulkAllowance() : 0;
@@ -568,7 +571,7 @@ public final class Session implements Link.Handler, SessionContext {
         return link.queuedBytes(); // again, since the link may have emptied before it could see the flag
     }
 
-    /** Side channels continue when their frames have left. */
+    /** Sends a frame of a side channel. The channels are woken when their frames have left. */
     void sendOnSideChannel(byte[] frame) {
         if (!isEnded()) {
             awaitsDrain = true;
@@ -687,7 +690,8 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     /**
-     * A wrong clock makes valid certificates look expired or not yet valid, so it takes the blame for those rejections.
+     * Records the first cause of the session's end. A wrong clock makes valid certificates look expired or not yet
+     * valid, so such a rejection is reported as a wrong clock.
      */
     @Override
     public void failing(ConnectionFailure cause) {
@@ -736,7 +740,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** Idempotent. */
+    /** Frees the resources of an ended session. Idempotent. */
     private void release() {
         if (tickTimer != null) {
             tickTimer.cancel();
@@ -820,7 +824,7 @@ public final class Session implements Link.Handler, SessionContext {
         return remote != null && remote.peerKey().equals(peer);
     }
 
-    /** Why the dialer has dialed. At the other end it is CONFIGURED until the HELLO arrives. */
+    /** Returns why the dialer has dialed. At the other end, the origin is CONFIGURED until the HELLO arrives. */
     public LinkTerms.Origin origin() {
         return link.isDialler() ? terms.origin() : remoteTerms.origin();
     }

@@ -26,33 +26,38 @@ public interface SessionHost {
     /** Whether this peer runs in the background profile. */
     boolean isInBackground();
 
-    /** The session is about to handle an event. If it has skipped commits, its sender must learn that first. */
+    /**
+     * Called before the session handles an event. If the session has skipped commits, its sender must learn that first.
+     */
     void beforeEvent(Session session);
 
     /**
-     * The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the
-     * peer.
+     * Called when the remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise
+     * registers the peer.
      */
     void onHello(Session session, RemotePeer remote, byte[] remoteNonce);
 
     /** Whether another session with the remote peer runs on a link that this session's link should replace. */
     boolean hasWorseLink(Session session, RemotePeer remote);
 
-    /** Both peers have admitted the session. Ends those that {@link #hasWorseLink} means. */
+    /**
+     * Called when both peers have admitted the session. Ends the sessions for which {@link #hasWorseLink} returned
+     * true.
+     */
     void replaceWorseLinks(Session session, RemotePeer remote);
 
-    /** An ERROR was received or is about to be sent. */
+    /** Called when an ERROR was received or is about to be sent. */
     void onError(Session session, FaultCode code, String text, boolean isFromRemote);
 
-    /** The remote peer broke the protocol. Follows {@link #onError}. */
+    /** Called after {@link #onError} when the remote peer broke the protocol. */
     void onViolation(Session session, String cause);
 
     /** Ends the session if the local store could not be read, and rethrows any other failure. */
     void onStoreFailure(Session session, IbidException cause);
 
-    /** The link broke or fell silent, without an ERROR from either side. */
+    /** Called when the link broke or fell silent, without an ERROR from either side. */
     void onLinkBroken(Session session, String reason);
 
-    /** The link has closed. This is the last call for the session. */
+    /** Called when the link has closed. This is the last call for the session. */
     void onClosed(Session session, String reason);
 }

@@ -21,15 +21,16 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
- * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's
- * acknowledgement, so the two always agree. Immutable. See docs/internals/sync.md, "Documents that are set aside".
+ * The documents that do not sync between this store and one remote peer. They are stored in one row with the remote
+ * peer's acknowledgement, so the two always agree. Immutable. See docs/internals/sync.md, "Documents that are set
+ * aside".
  *
  * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
  * @param incoming documents of the remote peer that we have refused or that it cannot send
  * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
- * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds what it can have accepted; 0
- *     if unknown
- * @param wasUnreported whether refusals went unreported in the last session, because one side was of the first release
+ * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds the timestamps that it can
+ *     have accepted; 0 if unknown
+ * @param wasUnreported whether refusals went unreported in the last session, because one side ran release 0.1.0
  */
 public record SetAside(
         SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs, boolean wasUnreported) {

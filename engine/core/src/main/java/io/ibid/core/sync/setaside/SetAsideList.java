@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * <p>The list is bounded. Of the documents that do not fit, only the smallest mark is kept.
  */
 public final class SetAsideList {
-    /** The mark that holds nothing back, and that is never due. */
+    /** A mark that holds back no commit at the sender, and is never due at the receiver. */
     public static final long NO_MARK = Long.MAX_VALUE;
 
     public static final SetAsideList EMPTY = new SetAsideList(new TreeMap<>(), NO_MARK);
@@ -52,18 +52,20 @@ public final class SetAsideList {
         return documents.containsKey(key);
     }
 
-    /** At the sender: whether the document is listed, but there is nothing of it to send any more. */
+    /**
+     * Returns, at the sender, whether the document is listed although neither it nor a retained copy is left to send.
+     */
     public boolean isGone(DocumentKey key, Published now) {
         return contains(key) && now.recordOrRetained(key) == null;
     }
 
-    /** At the sender: this list without the documents that are {@linkplain #isGone gone}. */
+    /** Returns, at the sender, this list without the documents that are {@linkplain #isGone gone}. */
     public SetAsideList withoutGone(Published now) {
         return without(
                 documents.keySet().stream().filter(key -> isGone(key, now)).toList());
     }
 
-    /** At the sender: the last commit of which the remote peer is sure to have this document's changes. */
+    /** Returns, at the sender, the last commit up to which the remote peer is sure to have this document's changes. */
     public long mark(DocumentKey key) {
         Entry entry = documents.get(key);
         return entry == null ? unlistedMark : Math.min(entry.mark(), unlistedMark);
@@ -88,7 +90,10 @@ public final class SetAsideList {
         return leastMark;
     }
 
-    /** At the sender: names the first document and why it cannot be sent; empty if none is listed. */
+    /**
+     * Returns, at the sender, a sentence that names the first document and why it cannot be sent; empty if none is
+     * listed.
+     */
     public String describeFirst() {
         Map.Entry<DocumentKey, Entry> first = documents.firstEntry();
         return first == null
@@ -134,12 +139,12 @@ public final class SetAsideList {
         return new SetAsideList(rest, unlistedMark);
     }
 
-    /** This list, knowing that there may be further documents with this mark. */
+    /** Returns this list with a note that further documents with this mark may not sync. */
     public SetAsideList withUnlisted(long mark) {
         return mark < unlistedMark ? new SetAsideList(new TreeMap<>(documents), mark) : this;
     }
 
-    /** This list, knowing that it is complete. */
+    /** Returns this list without the note that there may be further documents. */
     public SetAsideList withoutUnlisted() {
         return hasUnlisted() ? new SetAsideList(new TreeMap<>(documents), NO_MARK) : this;
     }

@@ -76,7 +76,8 @@ final class LagCounter {
     }
 
     /**
-     * A condition needs the document itself. When enough of those were read, every further document counts as selected.
+     * Returns whether the peer would receive the document. A condition needs the document itself, so once the limit of
+     * reads is reached, every further document counts as selected.
      */
     private boolean receives(@Nullable Recipient recipient, DocumentKey key) {
         examined++;

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** What one peer may sync and what it asks for, for {@code system:peer_access}. Immutable. */
+/** One peer's permissions and subscriptions, for {@code system:peer_access}. Immutable. */
 record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQuery> subscriptions) {
 
     /** The remote peer of an open session. */

@@ -102,7 +102,8 @@ record PeerStatus(
     }
 
     /**
-     * The lanes of a sender that is caught up do not move while it skips commits, and those hold nothing for the peer.
+     * Returns no lanes for a sender that is caught up. Its lanes do not move while it skips commits, and those commits
+     * hold nothing for the peer.
      */
     private static List<BacklogEstimate.Position> lanesBehind(Sender sender) {
         return sender.isCaughtUp() ? List.of() : sender.positions();

@@ -89,7 +89,7 @@ public final class SyncStatus {
     private final Degradations degradations;
     private final UndeliveredWork undelivered = new UndeliveredWork();
 
-    // Loop only: the entry of every known peer, and the newest open session of those that have one.
+    // The entry of every known peer, and the newest open session of each peer that has one. Loop only.
     private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
     private final SortedMap<PeerKey, Session> open = new TreeMap<>();
 
@@ -116,7 +116,7 @@ public final class SyncStatus {
         refresh();
     }
 
-    /** Loop only. Something that the rows show may have changed. */
+    /** Schedules a refresh, because the state behind the rows may have changed. Loop only. */
     public void scheduleRefresh() {
         refreshTimer.schedule(
                 Math.clamp(host.peers().all().size() / PEERS_PER_DELAY_MS, REFRESH_DELAY_MS_MIN, REFRESH_DELAY_MS_MAX));
@@ -212,8 +212,8 @@ public final class SyncStatus {
     }
 
     /**
-     * Whether a server has a commit that its synced commit has passed. It passes the commits of other users without
-     * them.
+     * Returns whether a server has a commit that its synced commit has passed. The synced commit passes the commits of
+     * other users even if their work is undelivered.
      */
     public boolean isDelivered(long commit) {
         try (Published now = host.published()) {

@@ -43,7 +43,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
         return listing.rows();
     }
 
-    /** Keeps the work that only waits from displacing the work that needs attention. */
+    /** Collects the rows, and keeps work that only waits from displacing work that needs attention. */
     private final class Listing {
         private final int present;
         private final SortedMap<Integer, String> userIds = new TreeMap<>();
@@ -80,7 +80,8 @@ final class UndeliveredDocuments implements UndeliveredSource {
     }
 
     /**
-     * An acknowledgement may have passed a suspended copy, so the present user's ones hold the number back themselves.
+     * An acknowledgement may have passed a suspended copy, so the present user's suspended copies hold back the synced
+     * commit here.
      */
     @Override
     public long syncedUpTo(Published now, boolean isServer) {

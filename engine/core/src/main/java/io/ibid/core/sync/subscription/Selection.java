@@ -78,7 +78,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return query == null || selects(query, record);
     }
 
-    /** Whether the query selects this version. A tombstone is judged by its id and its hint. */
+    /** Returns whether the query selects this version. A tombstone is matched by its id and its hint. */
     public static boolean selects(SubscriptionQuery query, Record record) {
         if (query.isUnfiltered()) {
             return true;
@@ -89,7 +89,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return query.matchesDeleted(record.id(), lastValues(record));
     }
 
-    /** The row by which {@link #selects} judges this version. */
+    /** Returns the row that {@link #selects} matches for this version. */
     public static Row row(Record record, Typing typing) {
         return record.isTombstone()
                 ? SubscriptionQuery.deletedRow(record.id(), lastValues(record), typing)

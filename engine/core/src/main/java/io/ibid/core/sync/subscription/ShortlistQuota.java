@@ -7,7 +7,7 @@ import io.ibid.core.threshold.SyncThreshold;
  * list for as long as its link needs, and thousands of new devices may backfill at once. Loop only.
  */
 public final class ShortlistQuota {
-    /** So many lists of the greatest length fit. */
+    /** This many lists of the greatest length fit into the quota. */
     private static final int FULL_LISTS = 8;
 
     private long documents;

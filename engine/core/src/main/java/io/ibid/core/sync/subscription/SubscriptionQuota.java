@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Admits a subscription only if remote peers can accept it beside all the others. A remote peer ends the session on a
- * SUBS beyond its limits, which would stop all sync, so the caller is told instead. Equal queries count once. Any
+ * SUBS beyond its limits, which would stop all sync, so the caller gets an error instead. Equal queries count once. Any
  * thread.
  */
 public final class SubscriptionQuota {
@@ -28,7 +28,7 @@ public final class SubscriptionQuota {
     private record Usage(int queries, long bytes) {}
 
     /**
-     * Counts the query until {@link #release} is called as often.
+     * Counts the query until {@link #release} has been called as often as this method.
      *
      * @throws IbidException {@code query/unsupported}, naming the limit
      */
@@ -87,7 +87,8 @@ public final class SubscriptionQuota {
                             + "; split it into several subscriptions, or select by a field instead of a list");
         }
         try {
-            // The remote peer does the same. The canonical form can nest deeper than what the author wrote.
+            // The remote peer parses the query in the same way. The canonical form can nest deeper than the text that
+            // the author wrote.
             SubscriptionQuery.ofCanonical(
                     query.canonicalText(), (Value.Struct) Cbor.decode(Cbor.encode(query.arguments())));
         } catch (IbidException unreadable) {

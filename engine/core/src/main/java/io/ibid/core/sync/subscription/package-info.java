@@ -1,7 +1,7 @@
 /**
- * Subscription queries. {@link io.ibid.core.sync.subscription.Subscriptions} is what this database asks of remote
- * peers, and {@link io.ibid.core.sync.subscription.QueryCache} holds the compiled queries that remote peers ask of this
- * database.
+ * Subscription queries. {@link io.ibid.core.sync.subscription.Subscriptions} holds the queries that this database sends
+ * to remote peers, and {@link io.ibid.core.sync.subscription.QueryCache} the compiled queries that remote peers send to
+ * this database.
  */
 @NullMarked
 package io.ibid.core.sync.subscription;

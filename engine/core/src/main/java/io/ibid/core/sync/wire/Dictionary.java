@@ -19,7 +19,7 @@ final class Dictionary<T> {
     private static final int SIZE_MIN = 4;
 
     private final SyncThreshold size;
-    /** Only the writer fills it. */
+    /** The number of each value. Only the writer fills this map. */
     private final Map<T, Integer> numberByValue = new LinkedHashMap<>();
 
     private @Nullable Object[] values = NOTHING;

@@ -45,7 +45,7 @@ final class DictionaryReader {
         this.previousFloor = original.previousFloor;
     }
 
-    /** Pays for the message that is being read. */
+    /** Returns the budget of the message that is being read. */
     ParseBudget budget() {
         return budget;
     }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the entries that a reader would reject, before anything of them is written to a lane. Stateless. */
 public final class EntryBounds {
-    /** The most that a character of a path takes in UTF-8. */
+    /** The most bytes that a character of a path takes in UTF-8. */
     private static final int BYTES_PER_CHAR = 3;
 
     /**
-     * The most that a cell or a vector entry takes besides values and paths: tags, lengths, two dots in full and two
-     * counts.
+     * The most bytes that a cell or a vector entry takes besides values and paths: tags, lengths, two dots in full and
+     * two counts.
      */
     private static final int BYTES_PER_CELL = 96;
 
@@ -74,7 +74,7 @@ public final class EntryBounds {
         if (SyncThreshold.ENTRY_BYTES.isExceededBy(pathChars)) {
             return true;
         }
-        // In a lane's fuller dictionaries each number may take one more byte.
+        // A lane's dictionaries are fuller, so there each number may take one more byte.
         return SyncThreshold.ENTRY_BYTES.isExceededBy(encodeAlone(key, delta).size() + 3 * items + signatureBytes);
     }
 

@@ -119,7 +119,7 @@ final class EntryReader {
         VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap();
         VersionVector changed = dictionaries.vector(in);
         VersionVector vv = knownVv.join(changed);
-        // The entry repeats what the dictionary knows, however short it is on the wire.
+        // The entry is charged for the vectors that the dictionary supplies, however short it is on the wire.
         budget.charge(ITEM_BYTES + (long) DictionaryReader.ACTOR_BYTES * (knownVv.size() + knownReap.size()));
         previousDot = EntryWriter.greatest(changed);
         if (kind == EntryWriter.KIND_DIGEST) {
@@ -194,7 +194,10 @@ final class EntryReader {
         return slots;
     }
 
-    /** The path of a slot or an epoch. Staging spells it out, even if the wire has only its number. */
+    /**
+     * Reads the path of a slot or an epoch. It is charged in full even if the wire has only its number, because staging
+     * spells it out.
+     */
     private Path path(ByteReader in) {
         Path path = dictionaries.path(in);
         budget.charge(ITEM_BYTES + path.chars());

@@ -31,7 +31,7 @@ final class EntryWriter {
     static final int HAS_HINT = 0x20;
     static final int IS_FRESH = 0x40;
 
-    /** In place of a head: a signature follows, and then the entry. */
+    /** Stands in place of a head. A signature follows, and then the entry. */
     static final int SIGNED = 0x80;
 
     static final int RANK_MASK = 0x07;

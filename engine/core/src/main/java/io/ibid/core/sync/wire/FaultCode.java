@@ -71,7 +71,7 @@ public enum FaultCode {
         return this == DUPLICATE || this == STOPPING;
     }
 
-    /** What the code alone says about the cause. */
+    /** Returns the cause as far as the code alone shows it. */
     public Kind failureKind() {
         return switch (this) {
             case PROTOCOL, VERSION, LIMIT, CREDIT, NEED -> Kind.INCOMPATIBLE;

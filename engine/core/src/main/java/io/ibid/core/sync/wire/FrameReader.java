@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * input yields messages or a {@link ProtocolException}, after which the reader must not be used again.
  */
 public final class FrameReader {
-    /** Pays for one message at a time. */
+    /** The budget for one message at a time. */
     private final ParseBudget budget;
 
     private ByteReader in = new ByteReader(new byte[0]);
@@ -38,7 +38,7 @@ public final class FrameReader {
     private long previousRevision;
     private long previousForgetSeen;
 
-    /** For a HELLO, and for an observer of a session. */
+    /** Creates a reader without a memory limit, for a HELLO or for an observer of a session. */
     public FrameReader() {
         this(ParseBudget.unlimited());
     }

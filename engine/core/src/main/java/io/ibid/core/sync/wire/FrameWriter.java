@@ -25,7 +25,7 @@ public final class FrameWriter {
     static final int HEADER_BYTES = 2;
 
     private ByteWriter out = new ByteWriter();
-    /** For the fields of messages. Each lane has its own. */
+    /** The dictionaries for the fields of messages. Each lane has its own for its entries. */
     private @Nullable DictionaryWriter dictionaries;
 
     private final long hlc;

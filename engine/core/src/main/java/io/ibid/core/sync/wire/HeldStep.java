@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The steps of HELD, by which a sender learns which of some changed documents the receiver holds. No query selects
- * these documents any more, so they are sent only to a receiver with an older version that its query does select.
+ * these documents any more. So they are sent only to a receiver that has an older version, which its query does select.
  * Immutable.
  */
 public sealed interface HeldStep {
@@ -19,7 +19,10 @@ public sealed interface HeldStep {
     /** Sender: asks about this many documents, from 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
     record Ask(int candidates) implements HeldStep {}
 
-    /** Receiver: all that it holds. Ends the exchange, and also answers later ones until the lane's next CUT. */
+    /**
+     * Receiver: a filter of all documents that it holds. Ends the exchange, and also replaces later ones until the
+     * lane's next CUT.
+     */
     record Filter(HashFilter held) implements HeldStep {}
 
     /** Receiver: a filter would be larger than a list of the candidates, so it asks for that list. */

@@ -77,7 +77,7 @@ public sealed interface Message {
         public static final long RANKED_LINKS = 2048;
         /** The peer relays circuits. A server accepts the presence records of its devices. */
         public static final long ROUTING = 512;
-        /** The peer answers offers of attachments with receipts, and sends the rest of a chunk. */
+        /** The peer confirms offered attachments with receipts, and sends the rest of a chunk. */
         public static final long RECEIPTS = 32768;
         /** Every transfer resumes: lane 0 has checkpoints, and {@link Staged} and {@link Reuse} are understood. */
         public static final long RESUMES = 4096;
@@ -85,7 +85,7 @@ public sealed interface Message {
         public static final long SIGNED_VERSIONS = 65_536;
         /** {@link Renew} is understood. */
         public static final long RENEWALS = 262_144;
-        /** The peer has the channel of losses. */
+        /** The peer has the loss channel. */
         public static final long LOSSES = 1_048_576;
         /**
          * Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled
@@ -204,8 +204,8 @@ public sealed interface Message {
     }
 
     /**
-     * Receiver, before RESUME: what it has kept of earlier sessions, named by content. The sender may {@link Reuse}
-     * each item once, until the ACK of a CUT that leaves no backfill open.
+     * Receiver, before RESUME: the changes that it has kept from earlier sessions, named by their hashes. The sender
+     * may {@link Reuse} each item once, until the ACK of a CUT that leaves no backfill open.
      *
      * @param pieces the {@link Piece}s of entries that have arrived in part
      */

@@ -12,13 +12,13 @@ import java.util.List;
  * @param offset counts from the first byte of the entry's length
  */
 public record Piece(int offset, int length, ContentHash hash) {
-    /** An entry has between 2^7 and 2^8 times as many bytes as the least length of its pieces. */
+    /** The least length of a piece is between 2^-8 and 2^-7 of its entry's length. */
     private static final int PIECES_LOG = 8;
 
     private static final int LENGTH_LOG_MIN = 7;
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-    /** Cuts the first bytes of an entry, its length included. What follows the last boundary is no piece. */
+    /** Cuts the first bytes of an entry, including its length. The bytes after the last boundary form no piece. */
     public static List<Piece> cut(byte[] bytes, int start, int end) {
         if (end - start <= 1 << LENGTH_LOG_MIN) {
             return List.of();

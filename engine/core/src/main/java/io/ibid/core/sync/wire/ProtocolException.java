@@ -33,8 +33,8 @@ public final class ProtocolException extends IbidException {
     }
 
     /**
-     * A message whose values do not fit. If other work holds the memory, the remote peer has done nothing wrong and
-     * tries again.
+     * Returns the error for a message whose values do not fit. If other work holds the memory, the remote peer has done
+     * nothing wrong, and tries again.
      */
     public static ProtocolException of(String messageType, ParseLimitException cause) {
         return new ProtocolException(

@@ -19,7 +19,7 @@ final class ReconCodec {
     private static final int PLAIN = 4;
     private static final int REPLIES = 5;
     private static final int DECLINED = 6;
-    /** A hash and an empty vector. */
+    /** The size of a hash and an empty vector. */
     private static final int WANTED_BYTES_MIN = 9;
 
     private ReconCodec() {}
