@@ -127,7 +127,7 @@ final class LossResponder {
         }
     }
 
-    /** A document that this store has evicted or purged is not lost. */
+    /** Returns whether this store has lost the version. A document that it has evicted or purged is not lost. */
     private static boolean lacks(Published state, DocumentKey key, VersionVector version) {
         Record record = state.record(key);
         if (record != null) {

@@ -63,12 +63,12 @@ public record Handover(
     @SuppressWarnings("ArrayRecordComponent")
     public record Offer(@Nullable Delta signedForm, boolean sendsStored, byte[] signature) {}
 
-    /** Whether the stored document is sent, and without a signature. */
+    /** Returns whether the stored document is sent, and without a signature. */
     public boolean isSentAsUsual(DocumentKey key) {
         return covers(own, key) && (!remoteVerifies || covers(remote, key));
     }
 
-    /** Whether this peer may not write the document. */
+    /** Returns whether this peer may not write the document. */
     public boolean isForbidden(DocumentKey key) {
         return !covers(own, key);
     }

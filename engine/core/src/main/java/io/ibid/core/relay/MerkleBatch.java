@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Versions that share one signature, on the root of a Merkle tree of their hashes. Each version has a proof of its own,
- * which tells nothing about the others:
+ * which reveals nothing about the others:
  *
  * <pre>
  * authority  4 bytes: its id

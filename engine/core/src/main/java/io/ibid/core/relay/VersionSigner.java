@@ -67,7 +67,7 @@ public final class VersionSigner {
         return new VersionSignature(signed.batch.proof(authority, signed.leaf), signed.removals);
     }
 
-    /** The record, and the unsigned ones among the next changes of its collection. */
+    /** Returns the record, and the unsigned ones among the next changes of its collection. */
     private List<Record> batchFrom(Published snapshot, Record first) {
         long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
         List<Record> batch = new ArrayList<>(List.of(first));

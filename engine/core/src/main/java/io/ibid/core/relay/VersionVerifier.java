@@ -27,7 +27,7 @@ public final class VersionVerifier {
         this.signatures = signatures;
     }
 
-    /** Whether one of the authorities has signed this version of this document in this database. */
+    /** Returns whether one of the authorities has signed this version of this document in this database. */
     public boolean isSigned(List<PeerKey> authorities, DocumentKey key, Delta signedForm, VersionSignature signature) {
         MerkleBatch.Claim claim;
         try {

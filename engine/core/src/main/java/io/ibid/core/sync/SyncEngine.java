@@ -186,7 +186,7 @@ public final class SyncEngine {
         sessions.rejections().add(address, peer, failure);
     }
 
-    /** The links to discovered peers, for the connection chooser. */
+    /** Returns the links to discovered peers, for the connection chooser. */
     public MeshLinks meshLinks() {
         return sessions.discovered();
     }
@@ -286,7 +286,7 @@ public final class SyncEngine {
     public void pauseForSalvage() {
         sessions.pause(Pause.SALVAGE);
         sessions.all().forEach(Pause.SALVAGE::end);
-        host.peers().save(); // the salvage tells by the stored acknowledgements what was delivered
+        host.peers().save(); // the salvage finds the delivered changes by the stored acknowledgements
     }
 
     /** Admits sessions again. The store may have a new id, and may have lost changes that remote peers have sent. */
@@ -426,12 +426,12 @@ public final class SyncEngine {
         return status.systemCollections();
     }
 
-    /** How often a session was given a commit, since the database was opened. */
+    /** Returns how often a session was given a commit, since the database was opened. */
     public long commitDeliveries() {
         return sessions.dispatcher().deliveries();
     }
 
-    /** How many subscriptions were candidates for a changed document, since the database was opened. */
+    /** Returns how many subscriptions were candidates for a changed document, since the database was opened. */
     public long commitCandidates() {
         return sessions.dispatcher().candidates();
     }

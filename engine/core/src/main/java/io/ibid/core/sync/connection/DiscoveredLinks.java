@@ -186,7 +186,7 @@ final class DiscoveredLinks implements MeshLinks {
     }
 
     /**
-     * Closes the discovered one of two equally good links. The link that the user has asked for stays, so that the
+     * Closes one of two equally good links. The link that the user has asked for stays, so that the
      * connection rule neither counts nor closes it.
      */
     private static void preferConfigured(Session a, Session b) {

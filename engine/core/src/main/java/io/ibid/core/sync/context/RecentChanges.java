@@ -70,7 +70,7 @@ public final class RecentChanges {
         return List.copyOf(sorted.values());
     }
 
-    /** Whether the cache holds every change after the commit, up to exactly this head. */
+    /** Returns whether the cache holds every change after the commit, up to exactly this head. */
     public boolean covers(long after, long head) {
         return from <= after && head == upTo;
     }
@@ -89,7 +89,7 @@ public final class RecentChanges {
         return history;
     }
 
-    /** A view of the entries after the commit, in the order of the index. */
+    /** Returns a view of the entries after the commit, in the order of the index. */
     public List<ChangeEntry> after(long commit) {
         int first = entries.size();
         while (first > 0 && entries.get(first - 1).commit() > commit) {

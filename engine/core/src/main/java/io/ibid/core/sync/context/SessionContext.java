@@ -22,8 +22,8 @@ public interface SessionContext {
     LinkProfile profile();
 
     /**
-     * Whether the database has so many sessions that it cannot afford an empty unit for each of them after every
-     * commit.
+     * Returns whether the database has so many sessions that it cannot afford an empty unit for each of them after
+     * every commit.
      */
     boolean isCrowded();
 
@@ -33,8 +33,8 @@ public interface SessionContext {
     }
 
     /**
-     * The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is
-     * capacity.
+     * Returns the most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once
+     * there is capacity.
      */
     int bulkAllowance();
 
@@ -53,7 +53,7 @@ public interface SessionContext {
     /** Runs the task once all that was sent so far has arrived, and all that the remote peer had sent by then. */
     void afterRoundTrip(Runnable task);
 
-    /** The bytes that the link has accepted but not sent yet. */
+    /** Returns the bytes that the link has accepted but not sent yet. */
     long queuedBytes();
 
     /**
@@ -69,7 +69,8 @@ public interface SessionContext {
     void reportEvicted(List<DocumentKey> documents);
 
     /**
-     * Whether the sender has resumed an interrupted lane although this peer has more evictions than a session names.
+     * Returns whether the sender has resumed an interrupted lane although this peer has more evictions than a session
+     * names.
      */
     boolean hasResumedDespiteEvictions();
 

@@ -34,14 +34,14 @@ public record SyncConfig(
         long tombstoneTtlHours) {
 
     /**
-     * The size at which a list is continued in the next message. A frame may hold two lists, after smaller messages
-     * that waited for it.
+     * Returns the size at which a list is continued in the next message. A frame may hold two lists, after smaller
+     * messages that waited for it.
      */
     public int listBytesMax() {
         return Math.min(SyncThreshold.LIST_BYTES.intValue(), frameBytesMax / 4);
     }
 
-    /** The default settings. */
+    /** Returns the default settings. */
     public static SyncConfig of(String databaseId, PeerKey peerKey, boolean isServer) {
         return new SyncConfig(
                 databaseId,

@@ -56,12 +56,12 @@ public record SyncHost(
         return snapshots.get();
     }
 
-    /** The queue for the write lock. The simulator may have wrapped it. */
+    /** Returns the queue for the write lock. The simulator may have wrapped it. */
     public Writer writer() {
         return writers.get();
     }
 
-    /** The progress of an admitted remote peer. */
+    /** Returns the progress of an admitted remote peer. */
     public PeerProgress progress(RemotePeer remote) {
         return peers.get(remote);
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from
  * there only back to that device. Only that device and servers may write it.
  *
- * <p>The questions about a document are safe on any thread; the rest is loop only.
+ * <p>The methods that take a document are safe on any thread; the rest is loop only.
  */
 public final class Access {
 
@@ -57,7 +57,7 @@ public final class Access {
         role = Role.REGIONAL_SERVER;
     }
 
-    /** Whether this peer has the role of a server towards the remote peer. */
+    /** Returns whether this peer has the role of a server towards the remote peer. */
     public boolean serves(RemotePeer remote) {
         return !isDevice() && !remote.isUpstream();
     }
@@ -98,7 +98,7 @@ public final class Access {
         return role == Role.DEVICE;
     }
 
-    /** Whether this peer is a device with a login. A server signs for itself. */
+    /** Returns whether this peer is a device with a login. A server signs for itself. */
     public boolean keepsSignatures() {
         return isDevice() && !login.authorities().isEmpty();
     }
@@ -118,14 +118,14 @@ public final class Access {
                 signer);
     }
 
-    /** Whether this peer sends the collection to this kind of peer at all. */
+    /** Returns whether this peer sends the collection to this kind of peer at all. */
     public boolean isInScope(RemotePeer remote, String collection) {
         return isPeerInfo(collection)
                 ? serves(remote) || remote.isServer()
                 : scopes.of(collection).admits(remote.isServer());
     }
 
-    /** Whether the remote peer may receive the document, or learn its id. */
+    /** Returns whether the remote peer may receive the document, or learn its id. */
     public boolean mayRead(RemotePeer remote, DocumentKey key) {
         if (isPeerInfo(key.collection())) {
             return serves(remote) ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
@@ -133,14 +133,14 @@ public final class Access {
         return remote.grant().permissions().mayRead(key.collection(), key.id());
     }
 
-    /** Whether {@link #mayRead} is true for every document of the collection. */
+    /** Returns whether {@link #mayRead} is true for every document of the collection. */
     public boolean mayReadAll(RemotePeer remote, String collection) {
         return isPeerInfo(collection)
                 ? serves(remote) && remote.isServer()
                 : remote.grant().permissions().mayReadAll(collection);
     }
 
-    /** The {@link Rules#criteria} of the remote peer's read rules for the collection. */
+    /** Returns the {@link Rules#criteria} of the remote peer's read rules for the collection. */
     public static @Nullable List<Criterion> readCriteria(
             RemotePeer remote, String collection, PredicateIndex<?> index) {
         return isPeerInfo(collection)
@@ -148,12 +148,12 @@ public final class Access {
                 : remote.grant().permissions().read().criteria(collection, index);
     }
 
-    /** The {@link Rules#tag} of the remote peer's read rules for the collection. */
+    /** Returns the {@link Rules#tag} of the remote peer's read rules for the collection. */
     public long readTag(RemotePeer remote, String collection) {
         return isPeerInfo(collection) ? 0 : remote.grant().permissions().read().tag(collection);
     }
 
-    /** Whether the remote peer may change the document. */
+    /** Returns whether the remote peer may change the document. */
     public boolean mayWrite(RemotePeer remote, DocumentKey key) {
         return isPeerInfo(key.collection())
                 ? ownsPeerInfo(remote, key)
@@ -161,19 +161,19 @@ public final class Access {
     }
 
     /**
-     * Whether the remote peer may see a hash of the document's id, and its version vector. A peer that may only write
-     * the document needs these to send no more than we lack.
+     * Returns whether the remote peer may see a hash of the document's id, and its version vector. A peer that may only
+     * write the document needs these to send no more than we lack.
      */
     public boolean mayCompare(RemotePeer remote, DocumentKey key) {
         return mayRead(remote, key) || mayWrite(remote, key);
     }
 
-    /** Whether this peer's own login allows it to receive the document. */
+    /** Returns whether this peer's own login allows it to receive the document. */
     public boolean mayReceive(DocumentKey key) {
         return isPeerInfo(key.collection()) || login.grant().permissions().mayRead(key.collection(), key.id());
     }
 
-    /** False if this peer's own login allows it to receive no document of the collection. */
+    /** Returns false if this peer's own login allows it to receive no document of the collection. */
     public boolean mayReceiveSome(String collection) {
         return isPeerInfo(collection) || login.grant().permissions().mayReadSome(collection);
     }

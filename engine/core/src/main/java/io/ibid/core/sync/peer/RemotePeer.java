@@ -36,7 +36,7 @@ public record RemotePeer(
         return grant.isServer();
     }
 
-    /** The same peer after it has renewed its login. */
+    /** Returns the same peer after it has renewed its login. */
     public RemotePeer with(Grant renewed) {
         return new RemotePeer(peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream);
     }
@@ -49,69 +49,69 @@ public record RemotePeer(
         return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
     }
 
-    /** Whether each opening of its store writes under actors of its own. */
+    /** Returns whether each opening of its store writes under actors of its own. */
     public boolean survivesRollbacks() {
         return has(Message.Hello.OPENING_ACTORS);
     }
 
-    /** Whether it accepts a new credential within a session. */
+    /** Returns whether it accepts a new credential within a session. */
     public boolean supportsRenewal() {
         return has(Message.Hello.RENEWALS);
     }
 
-    /** Whether it reads compressed frames. */
+    /** Returns whether it reads compressed frames. */
     public boolean supportsLz4() {
         return has(Message.Hello.LZ4);
     }
 
-    /** Whether it resumes every transfer, and not only backfills. */
+    /** Returns whether it resumes every transfer, and not only backfills. */
     public boolean resumesTransfers() {
         return has(Message.Hello.RESUMES);
     }
 
-    /** Whether it can be asked to send digests instead of changes. */
+    /** Returns whether it can be asked to send digests instead of changes. */
     public boolean supportsLazyPush() {
         return has(Message.Hello.LAZY);
     }
 
-    /** Whether it reports the changes that it refuses, and understands such reports. */
+    /** Returns whether it reports the changes that it refuses, and understands such reports. */
     public boolean reportsRefusals() {
         return has(Message.Hello.REFUSALS);
     }
 
-    /** Whether it reads entries with any number of actors and dots. */
+    /** Returns whether it reads entries with any number of actors and dots. */
     public boolean supportsLargeVectors() {
         return has(Message.Hello.LARGE_VECTORS);
     }
 
-    /** Whether its stale copies may bring back documents whose tombstones were purged. */
+    /** Returns whether its stale copies may bring back documents whose tombstones were purged. */
     public boolean resurrects() {
         return has(Message.Hello.RESURRECTS);
     }
 
-    /** Whether it exchanges revocations, and vouches for references to attachments. */
+    /** Returns whether it exchanges revocations, and vouches for references to attachments. */
     public boolean usesLogins() {
         return has(Message.Hello.LOGINS);
     }
 
-    /** Whether it relays circuits and, if it is a server, accepts reports of the mesh. */
+    /** Returns whether it relays circuits and, if it is a server, accepts reports of the mesh. */
     public boolean supportsRouting() {
         return has(Message.Hello.ROUTING);
     }
 
-    /** Whether it keeps the better of two links, whoever dialed them. */
+    /** Returns whether it keeps the better of two links, whichever peer dialed them. */
     public boolean ranksLinks() {
         return has(Message.Hello.RANKED_LINKS);
     }
 
-    /** Whether it verifies and passes on the versions that a server has signed. */
+    /** Returns whether it verifies and passes on the versions that a server has signed. */
     public boolean supportsSignedVersions() {
         return has(Message.Hello.SIGNED_VERSIONS);
     }
 
     /**
-     * Whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and no
-     * permissions apply.
+     * Returns whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and
+     * no permissions apply.
      */
     public boolean checksLogin() {
         return isServer() || grant.issuedAtMs() > 0;

@@ -43,7 +43,9 @@ public final class TombstoneTtl {
         this.resurrects = resurrects;
     }
 
-    /** Whether {@code stale_peer_policy} lets a stale copy bring a document back once its tombstone is purged. */
+    /**
+     * Returns whether {@code stale_peer_policy} lets a stale copy bring a document back once its tombstone is purged.
+     */
     public boolean resurrects() {
         return resurrects;
     }

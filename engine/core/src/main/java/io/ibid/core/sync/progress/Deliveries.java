@@ -269,7 +269,7 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
-    /** The collections that the stored acknowledgements of servers do not cover. */
+    /** Returns the collections that the stored acknowledgements of servers do not cover. */
     public static Set<String> withheldFromServers(Snapshot snapshot) {
         SyncScopes saved = loadScopes(snapshot);
         return saved == null
@@ -422,7 +422,7 @@ public final class Deliveries implements DeliveryStatus {
         return isOfServer || endsAt(false, collection);
     }
 
-    /** Whether a change of the collection is delivered once a remote peer of this role has it. */
+    /** Returns whether a change of the collection is delivered once a remote peer of this role has it. */
     public boolean endsAt(boolean server, String collection) {
         SyncScope scope = scopes.of(collection);
         return scope.admits(server) && (server || !expects(Destination.SERVER) || !scope.admits(true));

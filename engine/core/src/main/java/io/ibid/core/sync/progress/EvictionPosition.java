@@ -13,7 +13,7 @@ public record EvictionPosition(long commit, @Nullable DocumentKey document) impl
     private static final Comparator<EvictionPosition> ORDER = Comparator.comparingLong(EvictionPosition::commit)
             .thenComparing(EvictionPosition::document, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-    /** The position behind all evictions of the commit. */
+    /** Returns the position behind all evictions of the commit. */
     public static EvictionPosition after(long commit) {
         return new EvictionPosition(commit + 1, null);
     }

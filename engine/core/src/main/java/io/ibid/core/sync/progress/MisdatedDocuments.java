@@ -98,8 +98,8 @@ public final class MisdatedDocuments {
     }
 
     /**
-     * Whether no remote peer can have the refused changes of a document: each peer has refused them too, has had a
-     * clock by which it must refuse them, or has been disconnected since before they were written.
+     * Returns whether no remote peer can have the refused changes of a document: each peer has refused them too, has
+     * had a clock by which it must refuse them, or has been disconnected since before they were written.
      */
     private boolean isUnshared(DocumentKey key, long hlc) {
         long unchangedUpTo = Long.MAX_VALUE;

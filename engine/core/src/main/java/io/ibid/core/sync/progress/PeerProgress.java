@@ -248,7 +248,7 @@ public final class PeerProgress {
         return resumedCommit < acknowledged() && !isRepeated;
     }
 
-    /** Our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */
+    /** Returns our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */
     public long acknowledged() {
         return acknowledged;
     }
@@ -262,8 +262,8 @@ public final class PeerProgress {
     }
 
     /**
-     * The commit up to which the peer has confirmed to this process every document that is not listed as set aside; 0
-     * for none.
+     * Returns the commit up to which the peer has confirmed to this process every document that is not listed as set
+     * aside; 0 for none.
      */
     long deliveredUpTo() {
         return Math.min(delivered, setAside.outgoing().unlistedMark());
@@ -288,7 +288,9 @@ public final class PeerProgress {
 
     // ---- incoming
 
-    /** Our newest resume token for the store of this session's HELLO; null if there is none, or only on disk. */
+    /**
+     * Returns our newest resume token for the store of this session's HELLO; null if there is none, or only on disk.
+     */
     public @Nullable ResumeToken token(RemotePeer remote) {
         return registry.tokens().of(remote.storeId());
     }
@@ -302,7 +304,7 @@ public final class PeerProgress {
         }
     }
 
-    /** The number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
+    /** Returns the number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
     public long lastReport() {
         return lastReport;
     }

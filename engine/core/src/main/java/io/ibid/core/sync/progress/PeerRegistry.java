@@ -124,7 +124,7 @@ public final class PeerRegistry {
         peersByStore.merge(store, change, (before, added) -> before + added == 0 ? null : before + added);
     }
 
-    /** Whether a known peer with another key has the remote peer's store id. */
+    /** Returns whether a known peer with another key has the remote peer's store id. */
     public boolean isStoreTaken(RemotePeer remote) {
         PeerProgress known = byHash.get(remote.peerKey());
         int own = known != null && known.storeId().equals(remote.storeId()) ? 1 : 0;
@@ -215,7 +215,7 @@ public final class PeerRegistry {
         return stale;
     }
 
-    // facts about all peers
+    // ---- facts about all peers
 
     /**
      * Returns the commit up to which some server has confirmed, to this process, every change that goes to servers; 0
@@ -244,7 +244,7 @@ public final class PeerRegistry {
                 deliveredUpTo, hasServer ? serverHas() : PurgeHorizon.NO_SERVER, refusedByServers(), setAside, scopes);
     }
 
-    /** Whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
+    /** Returns whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
     public boolean doubtsClock() {
         long latestRemoteMs = byKey.values().stream()
                 .mapToLong(peer -> peer.setAside().clockMs())
@@ -318,7 +318,7 @@ public final class PeerRegistry {
         }
     }
 
-    /** Anti-entropy runs daily while a sender is connected, so its time tells a token's age. */
+    /** Anti-entropy runs daily while a sender is connected, so its time shows a token's age. */
     private static long lastAntiEntropyMs(Token token) {
         try {
             return ResumeToken.decode(token.bytes()).comparedMs();

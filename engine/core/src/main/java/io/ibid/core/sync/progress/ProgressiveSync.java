@@ -66,7 +66,7 @@ public final class ProgressiveSync {
         }
     }
 
-    /** Whether no other sender's backfill is progressive. */
+    /** Returns whether no other sender's backfill is progressive. */
     public boolean isAvailableTo(StoreId from) {
         return phase instanceof Phase.Inactive || from.equals(phase.sender());
     }
@@ -123,7 +123,7 @@ public final class ProgressiveSync {
         storage.deferMerges(!(phase instanceof Phase.Inactive));
     }
 
-    /** A copy of the queries that are partly visible through this sender's backfill. */
+    /** Returns a copy of the queries that are partly visible through this sender's backfill. */
     public SortedSet<QueryKey> queriesFrom(StoreId from) {
         return from.equals(phase.sender()) ? new TreeSet<>(queries) : new TreeSet<>();
     }
@@ -135,7 +135,7 @@ public final class ProgressiveSync {
         return queries.contains(query);
     }
 
-    /** Whether a remote peer that subscribes to these collections has to wait for the end. */
+    /** Returns whether a remote peer that subscribes to these collections has to wait for the end. */
     public boolean withholdsFrom(StoreId remote, Predicate<String> subscribesTo) {
         return !isAvailableTo(remote)
                 && queries.stream().map(QueryKey::collection).anyMatch(subscribesTo);

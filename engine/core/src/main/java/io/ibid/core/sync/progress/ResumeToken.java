@@ -87,7 +87,7 @@ public record ResumeToken(
         return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 
-    /** The receiver's own commit up to which the sender knows of all evictions. */
+    /** Returns the receiver's own commit up to which the sender knows of all evictions. */
     public long asOf() {
         return unreported.commit() - 1;
     }

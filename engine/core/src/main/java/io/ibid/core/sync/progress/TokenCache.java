@@ -56,7 +56,7 @@ public final class TokenCache {
         }
     }
 
-    /** Whether some sender has completed the query, even if its token is no longer valid. */
+    /** Returns whether some sender has completed the query, even if its token is no longer valid. */
     public boolean wasComplete(QueryKey query) {
         return completions.containsKey(query) || onceComplete.contains(query);
     }
@@ -66,7 +66,7 @@ public final class TokenCache {
         onceComplete.removeIf(isSubscribed.negate());
     }
 
-    /** The queries that some sender has completed. */
+    /** Returns the queries that some sender has completed. */
     public SortedSet<QueryKey> complete() {
         return new TreeSet<>(completions.navigableKeySet());
     }

@@ -29,12 +29,12 @@ public final class Traffic {
         return sentDocuments;
     }
 
-    /** The changes from remote peers that were new here and were committed. */
+    /** Returns the changes from remote peers that were new here and were committed. */
     public long receivedDocuments() {
         return receivedDocuments;
     }
 
-    /** The bytes of the sessions that have ended. An open session's bytes are on its link. */
+    /** Returns the bytes of the sessions that have ended. An open session's bytes are on its link. */
     public long closedSentBytes() {
         return closedSentBytes;
     }

@@ -82,7 +82,7 @@ final class CheckpointOffers {
         }
     }
 
-    /** Whether the token is still the one after which the live lane was staged. */
+    /** Returns whether the token is still the one after which the live lane was staged. */
     private static boolean follows(InterruptedLane live, @Nullable ResumeToken token) {
         return token != null
                 && token.commit() == live.tokenCommit()

@@ -52,7 +52,7 @@ final class EvictionReporter {
         this.context = context;
     }
 
-    /** The documents that the commit has evicted, at most one more than may be unconfirmed. */
+    /** Returns the documents that the commit has evicted, at most one more than may be unconfirmed. */
     static List<DocumentKey> evictedBy(Commit commit) {
         List<DocumentKey> evicted = new ArrayList<>(commit.behindReleasedCopy());
         for (Touch touch : commit.touched()) {
@@ -66,7 +66,7 @@ final class EvictionReporter {
         return evicted;
     }
 
-    /** The evictions from this position on, in order; at most one more than a session reports. Off the loop. */
+    /** Returns the evictions from this position on, in order; at most one more than a session reports. Off the loop. */
     static List<EvictionPosition> evictedFrom(EvictionPosition from, Published snapshot) {
         Image image = snapshot.image();
         List<EvictionPosition> all =
@@ -212,7 +212,7 @@ final class EvictionReporter {
         return keys;
     }
 
-    /** The position before which a sender knows all evictions if it has read up to this FORGET. */
+    /** Returns the position before which a sender knows all evictions if it has read up to this FORGET. */
     EvictionPosition firstUnconfirmed(long forgetSeen) {
         EvictionPosition first = backlog.isEmpty() ? EvictionPosition.after(context.head()) : backlog.element();
         for (Map.Entry<DocumentKey, Eviction> entry : unconfirmed.entrySet()) {

@@ -96,7 +96,7 @@ final class FlowControl {
         return false;
     }
 
-    /** Whether the unit on the live lane can never be staged, or has kept the quota full for too long. */
+    /** Returns whether the unit on the live lane can never be staged, or has kept the quota full for too long. */
     private boolean overflowsStaging() {
         SyncConfig config = context.config();
         long staged = lanes.liveBytes();

@@ -83,7 +83,7 @@ final class HeldResponder {
         this.key = key;
     }
 
-    /** Whether a request is open. No CUT is legal meanwhile. */
+    /** Returns whether a request is open. No CUT is legal meanwhile. */
     boolean isBusy() {
         return !(phase instanceof Phase.Idle);
     }
@@ -186,7 +186,7 @@ final class HeldResponder {
             return Math.min(Math.ceilDiv(members, step) * step, SyncThreshold.HELD_FILTER_ITEMS.intValue());
         }
 
-        /** The indexes of the candidates that we hold, ascending. */
+        /** Returns the indexes of the candidates that we hold, ascending. */
         private HeldStep hits(List<Long> candidates) {
             SortedMap<Long, List<Integer>> unseen = new TreeMap<>();
             for (int i = 0; i < candidates.size(); i++) {

@@ -75,7 +75,7 @@ final class IncomingSetAside {
         return wasUnreported && remoteReports();
     }
 
-    /** The number of the next report, for a unit that is about to be decided. */
+    /** Returns the number of the next report, for a unit that is about to be decided. */
     long nextReport() {
         return progress.lastReport() + 1;
     }

@@ -28,7 +28,7 @@ final class ListBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** How many of the first documents fit into one list. */
+    /** Returns how many of the first documents fit into one list. */
     static int countFitting(SyncConfig config, List<DocumentKey> documents) {
         ListBudget budget = new ListBudget(config);
         int count = 0;

@@ -53,12 +53,12 @@ final class LocalSubscriptions {
         this.wantsEverything = wantsEverything;
     }
 
-    /** The revision of the last SUBS. */
+    /** Returns the revision of the last SUBS. */
     long revision() {
         return revision;
     }
 
-    /** The keys of these queries, and on a server the key for all collections. */
+    /** Returns the keys of these queries, and on a server the key for all collections. */
     SortedSet<QueryKey> keys(List<SubscriptionQuery> queries) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         queries.forEach(query -> keys.add(QueryKey.of(query)));
@@ -155,7 +155,7 @@ final class LocalSubscriptions {
         return keys;
     }
 
-    /** The ids of those of the queries that are wanted. */
+    /** Returns the ids of those of the queries that are wanted. */
     List<Long> idsOf(SortedSet<QueryKey> keys) {
         return subscriptions.stream()
                 .filter(subscription -> subscription.isWanted() && keys.contains(subscription.key))
@@ -163,7 +163,7 @@ final class LocalSubscriptions {
                 .toList();
     }
 
-    /** The keys of those of the queries that are wanted. */
+    /** Returns the keys of those of the queries that are wanted. */
     SortedSet<QueryKey> keysOf(Collection<Long> ids) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         ids.stream().filter(this::isWanted).forEach(id -> keys.add(get(id).key));
@@ -175,22 +175,22 @@ final class LocalSubscriptions {
         return subscription != null && subscription.isWanted();
     }
 
-    /** Whether changes for a cancelled query may have arrived since the last applied unit. */
+    /** Returns whether changes for a cancelled query may have arrived since the last applied unit. */
     boolean hasCancelled() {
         return !subscriptions.stream().allMatch(Subscription::isWanted);
     }
 
-    /** Whether any SUBS of this session has used the id. */
+    /** Returns whether any SUBS of this session has used the id. */
     boolean wasSent(long id) {
         return id == Message.Query.EVERYTHING ? wantsEverything : id <= lastId;
     }
 
-    /** Whether the wanted query was complete once, then cancelled, and is now wanted again. */
+    /** Returns whether the wanted query was complete once, then cancelled, and is now wanted again. */
     boolean wasParked(long id) {
         return get(id).wasParked;
     }
 
-    /** The wanted query with this id; null for a server's query for all collections. */
+    /** Returns the wanted query with this id; null for a server's query for all collections. */
     @Nullable
     SubscriptionQuery query(long id) {
         return get(id).query;
@@ -200,7 +200,7 @@ final class LocalSubscriptions {
         return Objects.requireNonNull(QueryTable.find(subscriptions, Subscription::id, id), "unknown query id");
     }
 
-    /** Our queries on the collection, including cancelled ones that a coming CUT may still cover. */
+    /** Returns our queries on the collection, including cancelled ones that a coming CUT may still cover. */
     List<SubscriptionQuery> on(String collection) {
         List<SubscriptionQuery> queries = new ArrayList<>();
         for (Subscription subscription : subscriptions) {

@@ -57,7 +57,7 @@ final class ProgressiveApplier {
         this.held = held;
     }
 
-    /** Whether the lane that this message opens may be progressive at all. */
+    /** Returns whether the lane that this message opens may be progressive at all. */
     boolean isAllowedFor(Message.ResumeOk ok) {
         return ok.lane() != ReceiveLanes.LIVE
                 && (context.remote().isServer() || Ablation.PROGMULTI.isOn())
@@ -98,7 +98,7 @@ final class ProgressiveApplier {
         return Math.max(grownBytes, context.session().creditBytes(config) / BATCHES_PER_CREDIT_WINDOW);
     }
 
-    /** The sender's commit up to which the live lane is applied. There is no limit while no query is live. */
+    /** Returns the sender's commit up to which the live lane is applied. There is no limit while no query is live. */
     private long liveLaneCommit() {
         ResumeToken token = tokens.current();
         return token == null || token.complete().isEmpty() || Ablation.PROGLANE.isOn()

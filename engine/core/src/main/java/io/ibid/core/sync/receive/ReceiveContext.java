@@ -77,12 +77,12 @@ record ReceiveContext(
         });
     }
 
-    /** The sender's store, under which resume tokens and interrupted backfills are kept. */
+    /** Returns the sender's store, under which resume tokens and interrupted backfills are kept. */
     StoreId sender() {
         return remote.storeId();
     }
 
-    /** The queries to which we subscribe at this remote peer now. */
+    /** Returns the queries to which we subscribe at this remote peer now. */
     List<SubscriptionQuery> wanted() {
         // A regional server's subscriptions are for its upstream. Its devices send everything anyway.
         boolean isServedByRegion = host.access().isRegional() && !remote.isUpstream();
@@ -99,7 +99,7 @@ record ReceiveContext(
         return progress.antiEntropy(env().randomness());
     }
 
-    /** Our newest published commit. */
+    /** Returns our newest published commit. */
     long head() {
         try (Published published = host.published()) {
             return published.commitId();

@@ -85,7 +85,7 @@ final class ReceiveLane {
         return staging;
     }
 
-    /** The ids of the queries that the lane's next CUT completes. */
+    /** Returns the ids of the queries that the lane's next CUT completes. */
     SortedSet<Long> queries() {
         return queries;
     }
@@ -158,7 +158,10 @@ final class ReceiveLane {
         resumable = Resumable.NEVER;
     }
 
-    /** Whether batches may be committed before the CUT. They may not while needed documents are missing from them. */
+    /**
+     * Returns whether batches may be committed before the CUT. They may not while needed documents are missing from
+     * them.
+     */
     boolean isProgressive() {
         return phase == Phase.PROGRESSIVE && needed.isEmpty();
     }

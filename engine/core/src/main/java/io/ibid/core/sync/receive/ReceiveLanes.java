@@ -64,7 +64,7 @@ final class ReceiveLanes {
         return lane;
     }
 
-    /** The open lane that a message of this type names. */
+    /** Returns the open lane that a message of this type names. */
     ReceiveLane get(int number, String messageType) {
         ReceiveLane lane = open.find(number);
         if (lane == null) {
@@ -81,14 +81,14 @@ final class ReceiveLanes {
         return !backfills().isEmpty();
     }
 
-    /** The ids of the queries on open backfills. A CUT of another lane does not complete them. */
+    /** Returns the ids of the queries on open backfills. A CUT of another lane does not complete them. */
     SortedSet<Long> backfillQueries() {
         SortedSet<Long> ids = new TreeSet<>();
         backfills().forEach(lane -> ids.addAll(lane.queries()));
         return ids;
     }
 
-    /** The bytes staged on the live lane. */
+    /** Returns the bytes staged on the live lane. */
     long liveBytes() {
         ReceiveLane live = open.find(LIVE);
         return live == null ? 0 : live.staging().bytes();

@@ -137,7 +137,7 @@ final class ReceiveReconciliation {
         return running == null && queue.isEmpty();
     }
 
-    /** Whether one of these queries has not finished its first reconciliation. */
+    /** Returns whether one of these queries has not finished its first reconciliation. */
     boolean blocksCutOf(Collection<Long> ids) {
         Predicate<Long> blocks = id -> ids.contains(id) && !round.contains(id);
         return (running != null && blocks.test(running.query()))
@@ -242,7 +242,7 @@ final class ReceiveReconciliation {
         running.start(snapshot, copies);
     }
 
-    /** Whether receiving all that the query selects costs less than finding out what we lack. */
+    /** Returns whether receiving all that the query selects costs less than finding out what we lack. */
     private boolean isCheaperWhole(Selection selection, long own) {
         if (SyncThreshold.RECONCILIATION_SURPLUS_DOCUMENTS.isExceededBy(own - OWN_PER_REMOTE_MAX * remoteDocuments)) {
             return true;

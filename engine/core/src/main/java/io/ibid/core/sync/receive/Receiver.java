@@ -302,8 +302,8 @@ public final class Receiver {
     }
 
     /**
-     * The ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its queries from
-     * nothing.
+     * Returns the ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its
+     * queries from nothing.
      */
     private List<Long> completeQueries() {
         ResumeToken token = tokens.current();
@@ -636,28 +636,28 @@ public final class Receiver {
         return precedence.mustWait();
     }
 
-    /** Whether a unit waits for a commit of another session. */
+    /** Returns whether a unit waits for a commit of another session. */
     public boolean awaitsOtherSenders() {
         return unit.awaitsOtherSenders();
     }
 
-    /** The sender's commit up to which the query is complete, or a negative number. */
+    /** Returns the sender's commit up to which the query is complete, or a negative number. */
     public long completeUpTo(SubscriptionQuery query) {
         ResumeToken token = tokens.current();
         return token != null && token.complete().contains(QueryKey.of(query)) ? token.commit() : -1;
     }
 
-    /** How many documents arrived in this session after a change that depends on them. */
+    /** Returns how many documents arrived in this session after a change that depends on them. */
     public long causalGaps() {
         return writer.causalGaps();
     }
 
-    /** The changes that we have refused in this session. */
+    /** Returns the changes that we have refused in this session. */
     public Refusals refusals() {
         return setAside.refusals();
     }
 
-    /** The wall time at which this session last committed changes; 0 for never. */
+    /** Returns the wall time at which this session last committed changes; 0 for never. */
     public long lastContentWallMs() {
         return writer.lastCommitWallMs();
     }

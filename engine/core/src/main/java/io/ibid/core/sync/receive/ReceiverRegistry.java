@@ -116,7 +116,7 @@ public final class ReceiverRegistry {
     void endOtherSessions(StoreId sender, SessionContext session) {
         for (SessionContext other : List.copyOf(sessionsWith(sender))) {
             if (other != session) {
-                other.fail(FaultCode.DUPLICATE, "the two peers go on over another link");
+                other.fail(FaultCode.DUPLICATE, "the two peers continue over another link");
             }
         }
     }
@@ -143,7 +143,7 @@ public final class ReceiverRegistry {
         return writing.containsKey(writer);
     }
 
-    /** Whether changes of this sender are being committed, for a running or an ended session. */
+    /** Returns whether changes of this sender are being committed, for a running or an ended session. */
     public boolean isApplying(StoreId sender) {
         return writing.containsValue(sender);
     }
@@ -236,7 +236,7 @@ public final class ReceiverRegistry {
 
     // ---- queries
 
-    /** The queries that some sender has completed. */
+    /** Returns the queries that some sender has completed. */
     SortedSet<QueryKey> completeQueries() {
         return tokens.complete();
     }
@@ -250,7 +250,7 @@ public final class ReceiverRegistry {
         tokens.retainOnceComplete(isSubscribed);
     }
 
-    /** The complete queries without those that a progressive backfill has taken out of causal order. */
+    /** Returns the complete queries without those that a progressive backfill has taken out of causal order. */
     SortedSet<QueryKey> causallyCompleteQueries() {
         SortedSet<QueryKey> complete = tokens.complete();
         complete.removeIf(progressiveSync::includes);

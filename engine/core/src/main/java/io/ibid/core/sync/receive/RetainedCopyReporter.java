@@ -89,7 +89,7 @@ final class RetainedCopyReporter {
         }
     }
 
-    /** Whether a query selects a copy that has changes which the stored document lacks. */
+    /** Returns whether a query selects a copy that has changes which the stored document lacks. */
     private static boolean isMissed(
             Published snapshot, RetainedDocuments retained, List<SubscriptionQuery> queries, DocumentKey key) {
         List<SubscriptionQuery> onCollection = queries.stream()

@@ -49,7 +49,9 @@ final class ReusableSegments {
 
     private final List<Segment> partialEntries = new ArrayList<>(0);
 
-    /** The {@link #partialEntries} as STAGED has named them; null unless STAGED is sent and its transfer is unfinished. */
+    /**
+     * The {@link #partialEntries} as STAGED has named them; null unless STAGED is sent and its transfer is unfinished.
+     */
     private @Nullable List<Partial> offered;
 
     ReusableSegments(ReceiveContext context) {
@@ -107,7 +109,7 @@ final class ReusableSegments {
         }
     }
 
-    /** Whether this session continues a transfer, and has not finished it. */
+    /** Returns whether this session continues a transfer, and has not finished it. */
     boolean isOffered() {
         return offered != null;
     }
@@ -125,7 +127,7 @@ final class ReusableSegments {
         return segment;
     }
 
-    /** The bytes of the piece that a REUSE names. */
+    /** Returns the bytes of the piece that a REUSE names. */
     ByteReader takePiece(int index) {
         int rest = index;
         for (Partial partial : partials()) {

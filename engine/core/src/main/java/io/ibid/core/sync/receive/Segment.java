@@ -46,7 +46,7 @@ final class Segment {
         return shared;
     }
 
-    /** Whether this segment brings all entries of the other. */
+    /** Returns whether this segment brings all entries of the other. */
     boolean includes(Segment other) {
         return blocks == other.blocks && dropped.isEmpty();
     }
@@ -55,7 +55,7 @@ final class Segment {
         return blocks;
     }
 
-    /** Whether all segments are sealed, and their writes to the scratch storage have finished. */
+    /** Returns whether all segments are sealed, and their writes to the scratch storage have finished. */
     static boolean areFlushed(List<Segment> segments) {
         return segments.stream().allMatch(segment -> segment.seal != null && segment.seal.isFlushed.getAsBoolean());
     }
@@ -71,17 +71,17 @@ final class Segment {
         blocks.add(block, spill);
     }
 
-    /** @param isFlushed tells whether the spilled entries are written */
+    /** @param isFlushed returns whether the spilled entries are written */
     void seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {
         seal = new Seal(readAt, checkpoint, isFlushed);
     }
 
-    /** The sender's commit at which the last entry of this sealed segment was read. */
+    /** Returns the sender's commit at which the last entry of this sealed segment was read. */
     long readAt() {
         return Objects.requireNonNull(seal).readAt;
     }
 
-    /** How far the lane has come with this sealed segment and all before it; null if unknown. */
+    /** Returns how far the lane has come with this sealed segment and all before it; null if unknown. */
     Message.@Nullable Checkpoint checkpoint() {
         return Objects.requireNonNull(seal).checkpoint;
     }
@@ -174,12 +174,12 @@ final class Segment {
             return block.get(nextIndex++ - blockStart);
         }
 
-        /** The index of the entry that {@link #next} has returned last. Dropped entries have indexes too. */
+        /** Returns the index of the entry that {@link #next} has returned last. Dropped entries have indexes too. */
         int lastIndex() {
             return nextIndex - 1;
         }
 
-        /** An entry that this scan has reached. */
+        /** Returns an entry that this scan has reached. */
         IncomingUnit.Staged get(int index) {
             Map.Entry<Integer, Integer> start = reached.floorEntry(index);
             if (earlier == null || earlierStart != start.getKey()) {

@@ -115,14 +115,14 @@ final class StagedUnit implements IncomingUnit {
     }
 
     /**
-     * The first documents of which the sender has an older version than we have. Only for a unit without a commit;
-     * otherwise the commit names them.
+     * Returns the first documents of which the sender has an older version than we have. Only for a unit without a
+     * commit; otherwise the commit names them.
      */
     List<Message.NeededDocument> staleAtSender() {
         return staleAtSender;
     }
 
-    /** How many documents arrived after a visible change that depends on them. */
+    /** Returns how many documents arrived after a visible change that depends on them. */
     int causalGaps() {
         return causalGaps;
     }

@@ -37,7 +37,10 @@ final class StagingQuota {
         return bytes > bytesMax;
     }
 
-    /** Whether the session's backfills may continue. The first session that asks above the half gets the priority. */
+    /**
+     * Returns whether the session's backfills may continue. The first session that asks above the half gets the
+     * priority.
+     */
     boolean tryAdmitBackfill(Object session) {
         if (bytes <= bytesMax / 2) {
             return true;
@@ -47,8 +50,8 @@ final class StagingQuota {
     }
 
     /**
-     * Whether a session that has kept the quota full since this time must end. The wait then begins again for all
-     * others: the space is freed a moment later, and if they all ended together, none would ever finish its unit.
+     * Returns whether a session that has kept the quota full since this time must end. The wait then begins again for
+     * all others: the space is freed a moment later, and if they all ended together, none would ever finish its unit.
      */
     boolean mustGiveWay(long sinceMs, long nowMs) {
         boolean isDue = SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - Math.max(sinceMs, gaveWayMs));

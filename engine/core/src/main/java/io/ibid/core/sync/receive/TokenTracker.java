@@ -109,7 +109,9 @@ final class TokenTracker {
         return current;
     }
 
-    /** Whether we have applied a unit of this sender. A token at commit 0 only records a progressive backfill. */
+    /**
+     * Returns whether we have applied a unit of this sender. A token at commit 0 only records a progressive backfill.
+     */
     boolean hasPosition() {
         return current != null && current.commit() != 0;
     }
@@ -118,20 +120,20 @@ final class TokenTracker {
         return current != null && current.complete().contains(query);
     }
 
-    /** Those of the queries that this sender has yet to complete. */
+    /** Returns those of the queries that this sender has yet to complete. */
     List<QueryKey> incomplete(SortedSet<QueryKey> queries) {
         return queries.stream().filter(query -> !isComplete(query)).toList();
     }
 
     /**
-     * Whether this sender has yet to complete a query that was complete before: by another sender, or by an invalidated
-     * token.
+     * Returns whether this sender has yet to complete a query that was complete before: by another sender, or by an
+     * invalidated token.
      */
     boolean repeatsCompleteQuery(SortedSet<QueryKey> queries) {
         return incomplete(queries).stream().anyMatch(context.registry()::wasComplete);
     }
 
-    /** The queries of the progressive backfill that the token records. */
+    /** Returns the queries of the progressive backfill that the token records. */
     SortedSet<QueryKey> partialQueries() {
         ResumeToken.Partial partial = current == null ? null : current.partial();
         return partial == null ? Collections.emptySortedSet() : partial.queries();
@@ -205,13 +207,13 @@ final class TokenTracker {
         arrivedUpTo = commit;
     }
 
-    /** Our commit up to which the remote peer has received our changes, as of its last CUT or ACK. */
+    /** Returns our commit up to which the remote peer has received our changes, as of its last CUT or ACK. */
     long arrivedUpTo() {
         return Math.max(arrivedUpTo, context.progress().acknowledged());
     }
 
     /**
-     * The token that holds once the unit of this CUT is applied.
+     * Returns the token that holds once the unit of this CUT is applied.
      *
      * @param unreported the next session reports the evictions from this position on
      */
@@ -243,7 +245,9 @@ final class TokenTracker {
                 : unconfirmed.min(current == null ? arrived : arrived.max(current.unreported()));
     }
 
-    /** The token that holds once a progressive batch is applied. Before the first CUT it records nothing else. */
+    /**
+     * Returns the token that holds once a progressive batch is applied. Before the first CUT it records nothing else.
+     */
     ResumeToken withPartial(ResumeToken.Partial partial) {
         return current != null
                 ? current.withPartial(partial)

@@ -147,7 +147,7 @@ final class UnitApplier {
         return closed != null;
     }
 
-    /** Whether the unit waits for another peer to bring the versions that it builds on. */
+    /** Returns whether the unit waits for another peer to bring the versions that it builds on. */
     boolean awaitsOtherSenders() {
         return lazyPush.isWaiting();
     }

@@ -25,7 +25,7 @@ final class UnitWriter {
         this.setAside = setAside;
     }
 
-    /** Whether a write is in flight. It may outlast the session. */
+    /** Returns whether a write is in flight. It may outlast the session. */
     boolean isBusy() {
         return context.registry().isWriting(this);
     }

@@ -41,7 +41,7 @@ record UnselectedCopies(
             NavigableMap<Long, VersionVector> vectors,
             @Nullable UnselectedCopies rest) {}
 
-    /** The copies with the least hashes, at most so many. */
+    /** Returns the copies with the least hashes, at most so many. */
     Page page(Published snapshot, ItemHash hash, long max) {
         NavigableMap<Long, ReconStep.Wanted> least = new TreeMap<>();
         long leastOmitted = Long.MAX_VALUE;

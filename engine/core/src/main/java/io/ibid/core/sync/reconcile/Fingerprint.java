@@ -19,7 +19,7 @@ public record Fingerprint(long count, long high, long low) {
         return new Fingerprint(count - part.count, high - part.high - borrow, low - part.low);
     }
 
-    /** A fingerprint that is not empty, and that the remote peer's will not match. */
+    /** Returns a fingerprint that is not empty, and that the remote peer's will not match. */
     public Fingerprint mismatching() {
         return new Fingerprint(count + 1, high, low + 1);
     }

@@ -22,7 +22,7 @@ public final class HashFilter {
         this.slots = slots;
     }
 
-    /** The filter of the first {@code size} hashes. */
+    /** Returns the filter of the first {@code size} hashes. */
     public static HashFilter of(long[] hashes, int size) {
         if (size > SyncThreshold.HELD_FILTER_ITEMS.value()) {
             throw new IllegalArgumentException("a filter of " + size + " hashes");
@@ -43,7 +43,7 @@ public final class HashFilter {
         return slots.length;
     }
 
-    /** True for every member, and for some other hashes. */
+    /** Returns true for every member, and for some other hashes. */
     public boolean mayContain(long hash) {
         return Arrays.binarySearch(slots, slot(hash, slots.length)) >= 0;
     }

@@ -52,7 +52,7 @@ public final class Reconciliation {
         return Collections.unmodifiableSortedSet(surplus);
     }
 
-    /** The first message, once it is known that the whole sets differ. */
+    /** Returns the first message, once it is known that the whole sets differ. */
     public List<Range> open() {
         Answer answer = new Answer();
         split(answer, 0, own.size(), SortKey.END, FIRST_RANGES);

@@ -24,7 +24,7 @@ final class SipHash {
         k1 = ArrayViews.getLongLittleEndian(key, Long.BYTES);
     }
 
-    /** The first eight bytes of the last result, as a little-endian number. */
+    /** Returns the first eight bytes of the last result, as a little-endian number. */
     long first() {
         return first;
     }

@@ -22,7 +22,7 @@ public final class Slice {
         this.countsSurplus = countsSurplus;
     }
 
-    /** Where the next slice starts; {@link SortKey#END} if this is the last. */
+    /** Returns where the next slice starts; {@link SortKey#END} if this is the last. */
     public SortKey end() {
         return end;
     }

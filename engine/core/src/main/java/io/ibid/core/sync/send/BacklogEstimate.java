@@ -110,9 +110,9 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * A quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the remote peer
-     * decides by that number whether a reconciliation is worthwhile. Documents that the remote peer may not read do not
-     * count.
+     * Returns a quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the
+     * remote peer decides by that number whether a reconciliation is worthwhile. Documents that the remote peer may not
+     * read do not count.
      */
     static BacklogEstimate forResumeOk(
             Published snapshot, Position position, StoreId remote, Predicate<DocumentKey> mayRead) {

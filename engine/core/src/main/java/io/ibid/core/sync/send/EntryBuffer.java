@@ -91,7 +91,8 @@ final class EntryBuffer {
     // ---- appending
 
     /**
-     * Whether the entry of this version may be part of a staged run, so that it must be appended as a {@link Delta}.
+     * Returns whether the entry of this version may be part of a staged run, so that it must be appended as a
+     * {@link Delta}.
      */
     boolean mayBeStaged(DocumentKey key, VersionVector vv) {
         return !held.isEmpty() || !remote.runsFrom(key, vv).isEmpty();
@@ -233,7 +234,7 @@ final class EntryBuffer {
 
     // ---- taking
 
-    /** The bytes that CHUNKs may take now: those before the next reference. */
+    /** Returns the bytes that CHUNKs may take now: those before the next reference. */
     int sendableBytes() {
         return (int) ((references.isEmpty() ? end : references.element().position) - start);
     }

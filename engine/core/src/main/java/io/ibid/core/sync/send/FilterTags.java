@@ -104,7 +104,7 @@ final class FilterTags {
         return changes;
     }
 
-    /** The collections whose read rules differ from those that the earlier tags stand for. */
+    /** Returns the collections whose read rules differ from those that the earlier tags stand for. */
     SortedSet<String> withOtherReadRules(SortedMap<String, Long> earlier) {
         earlier.keySet().forEach(this::include);
         SortedMap<String, Long> now = current();
@@ -114,7 +114,7 @@ final class FilterTags {
         return collections;
     }
 
-    /** Whether these collections (null: all) still have the earlier tags. */
+    /** Returns whether these collections (null: all) still have the earlier tags. */
     boolean areUnchanged(SortedMap<String, Long> earlier, @Nullable SortedSet<String> collections) {
         earlier.keySet().forEach(this::include);
         return differing(earlier, current()).stream()

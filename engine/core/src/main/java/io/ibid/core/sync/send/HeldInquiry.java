@@ -112,7 +112,7 @@ final class HeldInquiry {
                     lane.enqueueRepair(request.documents.get(index));
                 }
             }
-            default -> throw new ProtocolException("HELD about " + request.collection + " out of turn");
+            default -> throw new ProtocolException("HELD about " + request.collection + " out of order");
         }
     }
 
@@ -205,7 +205,7 @@ final class HeldInquiry {
             return !requested.isEmpty();
         }
 
-        /** Whether the remote peer has responded that it holds no document of the collection. */
+        /** Returns whether the remote peer has responded that it holds no document of the collection. */
         boolean isNothingHeld(String collection) {
             HashFilter filter = filters.get(collection);
             return filter != null && filter.size() == 0;
@@ -215,13 +215,13 @@ final class HeldInquiry {
             return size == 0;
         }
 
-        /** Whether the page is full. The lane's scan pauses until {@link #nextPage}. */
+        /** Returns whether the page is full. The lane's scan pauses until {@link #nextPage}. */
         boolean isFull() {
             return SyncThreshold.HELD_CANDIDATES.isReachedBy(pageSize)
                     || SyncThreshold.FIRST_HELD_CANDIDATES.isReachedBy(pageSize >> doublings);
         }
 
-        /** Whether the remote peer has responded about every candidate. */
+        /** Returns whether the remote peer has responded about every candidate. */
         boolean areSettled() {
             return size == 0 && unanswered == 0;
         }

@@ -65,7 +65,7 @@ final class LaneScan implements AutoCloseable {
         }
     }
 
-    /** The next entry, or null at the end. */
+    /** Returns the next entry, or null at the end. */
     @Nullable
     ChangeEntry next() {
         Source source = sources.poll();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * which commit.
  *
  * <p>A collection is <i>reopened</i> when a sync scope that withheld it opens. The remote peer then has less of the
- * collection than its positions say, so the lane sends it from commit 0. A subscription is on one lane only, except a
+ * collection than its positions claim, so the lane sends it from commit 0. A subscription is on one lane only, except a
  * server's wildcard subscription to all user collections: a backfill lane carries it for the reopened collections, and
  * the live lane for the others. Loop only.
  */
@@ -128,7 +128,7 @@ final class LaneSubscriptions {
                 && (wildcardOnly.isEmpty() || wildcardOnly.contains(collection));
     }
 
-    /** The subscriptions that apply to the collection: the wildcard, and those that name it. */
+    /** Returns the subscriptions that apply to the collection: the wildcard, and those that name it. */
     private List<RemoteSubscription> on(String collection) {
         List<RemoteSubscription> named = naming(collection);
         if (!carriesWildcardFor(collection)) {
@@ -184,7 +184,7 @@ final class LaneSubscriptions {
 
     // ---- what is selected
 
-    /** The collections to scan; null for all user collections. */
+    /** Returns the collections to scan; null for all user collections. */
     @Nullable
     SortedSet<String> collections() {
         if (!wildcard.isEmpty() && wildcardOnly.isEmpty()) {
@@ -195,7 +195,7 @@ final class LaneSubscriptions {
         return collections;
     }
 
-    /** The {@link #collections} without those whose documents are {@linkplain #pinnedDocuments pinned}. */
+    /** Returns the {@link #collections} without those whose documents are {@linkplain #pinnedDocuments pinned}. */
     @Nullable
     SortedSet<String> scannedCollections() {
         SortedSet<String> collections = collections();
@@ -206,9 +206,9 @@ final class LaneSubscriptions {
     }
 
     /**
-     * The documents of the collections whose subscriptions all name a few ids. No other document there can ever have
-     * been selected, so the lane looks these up instead of scanning. Every device subscribes to its own small peer info
-     * like this.
+     * Returns the documents of the collections whose subscriptions all name a few ids. No other document there can ever
+     * have been selected, so the lane looks these up instead of scanning. Every device subscribes to its own small peer
+     * info like this.
      */
     List<DocumentKey> pinnedDocuments() {
         return pinned;
@@ -234,7 +234,7 @@ final class LaneSubscriptions {
         return keys;
     }
 
-    /** The queries by collection, except where documents are pinned. Empty if the lane carries the wildcard. */
+    /** Returns the queries by collection, except where documents are pinned. Empty if the lane carries the wildcard. */
     SortedMap<String, List<SubscriptionQuery>> unpinnedQueries() {
         SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
         if (wildcard.isEmpty()) {
@@ -257,7 +257,7 @@ final class LaneSubscriptions {
         return all.stream().allMatch(RemoteSubscription::isUnfiltered);
     }
 
-    /** Whether a subscription on the collection has a condition, so that documents can enter and leave it. */
+    /** Returns whether a subscription on the collection has a condition, so that documents can enter and leave it. */
     boolean hasConditionOn(String collection) {
         for (RemoteSubscription subscription : naming(collection)) {
             if (!subscription.isUnfiltered()) {
@@ -293,7 +293,8 @@ final class LaneSubscriptions {
     }
 
     /**
-     * Whether a subscription {@linkplain RemoteSubscription#isInFullBackfill in a full backfill} selects the document.
+     * Returns whether a subscription {@linkplain RemoteSubscription#isInFullBackfill in a full backfill} selects the
+     * document.
      */
     boolean backfills(Record record) {
         return on(record.key().collection()).stream()
@@ -313,8 +314,8 @@ final class LaneSubscriptions {
     // ---- positions; a subscription that is reconciling has none
 
     /**
-     * The earliest commit after which the remote peer may lack changes; {@link Long#MAX_VALUE} if no subscription has a
-     * position.
+     * Returns the earliest commit after which the remote peer may lack changes; {@link Long#MAX_VALUE} if no
+     * subscription has a position.
      */
     long since() {
         return hasReopenedCollection() ? 0 : earliest(all);
@@ -334,7 +335,7 @@ final class LaneSubscriptions {
     }
 
     /**
-     * The latest position among the subscriptions that select the document, on which its delta can build; or
+     * Returns the latest position among the subscriptions that select the document, on which its delta can build; or
      * {@link #NOT_SELECTED}.
      */
     long baseCommit(String collection, Record record) {
@@ -348,8 +349,8 @@ final class LaneSubscriptions {
     }
 
     /**
-     * The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the
-     * wildcard.
+     * Returns the earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave
+     * the wildcard.
      */
     long departuresUnknownAfter(String collection) {
 

@@ -81,7 +81,7 @@ final class OutgoingSetAside {
         return list().contains(key);
     }
 
-    /** Whether nothing is set aside as far as the remote peer knows. */
+    /** Returns whether nothing is set aside as far as the remote peer knows. */
     boolean isEmpty() {
         return announced.isEmpty();
     }
@@ -94,7 +94,7 @@ final class OutgoingSetAside {
         progress.setSetAside(progress.setAside().withOutgoing(list));
     }
 
-    // the start of a session
+    // ---- the start of a session
 
     void setStatedReport(long report) {
         statedReport = report;
@@ -168,13 +168,15 @@ final class OutgoingSetAside {
         return changed;
     }
 
-    /** Whether the unit may have carried a change of the stored document that the remote peer lacks. */
+    /** Returns whether the unit may have carried a change of the stored document that the remote peer lacks. */
     private boolean mayBeMeant(Record record, Published now) {
         return !remote.storeId().equals(now.origin(record.key()))
                 && (isListed(record.key()) || record.commit() > progress.acknowledged());
     }
 
-    /** Whether a server's refusal of the document shows that the server has lost the work of an earlier user. */
+    /**
+     * Returns whether a server's refusal of the document shows that the server has lost the work of an earlier user.
+     */
     private boolean isLostByServer(DocumentKey key, Published now) {
         Record record = now.record(key);
         return remote.isServer()
@@ -288,7 +290,7 @@ final class OutgoingSetAside {
         }
     }
 
-    /** Whether a listed document waits for the CUT of the live lane. */
+    /** Returns whether a listed document waits for the CUT of the live lane. */
     boolean awaitsCut() {
         return inFlight.containsValue(0);
     }

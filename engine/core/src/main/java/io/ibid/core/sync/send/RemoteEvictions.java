@@ -43,7 +43,7 @@ final class RemoteEvictions {
         }
     }
 
-    /** Whether there were too many evictions to remember, so that any document may have been evicted. */
+    /** Returns whether there were too many evictions to remember, so that any document may have been evicted. */
     private boolean hasOverflowed() {
         return SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(documents.size());
     }

@@ -170,7 +170,7 @@ final class RemoteSubscription {
         return id;
     }
 
-    /** Null for all user collections. */
+    /** Returns null for all user collections. */
     @Nullable
     SubscriptionQuery query() {
         return query;
@@ -188,13 +188,13 @@ final class RemoteSubscription {
         return phase == Phase.RESUMED || phase == Phase.LIVE;
     }
 
-    /** Whether its backfill brings every selected document that the remote peer lacks, however old. */
+    /** Returns whether its backfill brings every selected document that the remote peer lacks, however old. */
     boolean isInFullBackfill() {
         return phase == Phase.RECONCILED || (since == 0 && !isComplete());
     }
 
     /**
-     * The commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the
+     * Returns the commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the
      * subscription.
      */
     long since() {
@@ -217,7 +217,7 @@ final class RemoteSubscription {
         return query == null || query.isUnfiltered();
     }
 
-    /** Whether the query selects this document of its collection. */
+    /** Returns whether the query selects this document of its collection. */
     boolean selects(Record record) {
         return query == null || Selection.selects(query, record);
     }

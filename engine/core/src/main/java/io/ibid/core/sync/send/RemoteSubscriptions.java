@@ -66,7 +66,7 @@ final class RemoteSubscriptions {
         this.queryCache = queryCache;
     }
 
-    /** The revision of the last SUBS; 0 before the first. */
+    /** Returns the revision of the last SUBS; 0 before the first. */
     long revision() {
         return revision;
     }
@@ -165,7 +165,7 @@ final class RemoteSubscriptions {
         return allQueries;
     }
 
-    /** Whether the remote peer subscribes to all collections, as a server does. */
+    /** Returns whether the remote peer subscribes to all collections, as a server does. */
     boolean hasWildcard() {
         return all.size() > allQueries.size();
     }
@@ -217,7 +217,7 @@ final class RemoteSubscriptions {
         all.forEach(subscription -> subscription.distrustOriginUpTo(head, lacksOwnToken));
     }
 
-    /** How many subscriptions are in each phase. */
+    /** Returns how many subscriptions are in each phase. */
     @Override
     public String toString() {
         SortedMap<RemoteSubscription.Phase, Integer> counts = new TreeMap<>();

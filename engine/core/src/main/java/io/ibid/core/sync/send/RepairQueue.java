@@ -98,7 +98,7 @@ final class RepairQueue {
         return true;
     }
 
-    /** Whether the open unit has carried a repair of the document. */
+    /** Returns whether the open unit has carried a repair of the document. */
     boolean isSent(DocumentKey key) {
         return sent.contains(key);
     }

@@ -63,7 +63,7 @@ final class Resumption {
         return chain.getAsInt() == resume.chain() || Ablation.NOCHAIN.isOn() ? null : Message.Reset.Reason.CHAIN;
     }
 
-    /** Whether the interrupted lane of these subscriptions may continue from its checkpoint. */
+    /** Returns whether the interrupted lane of these subscriptions may continue from its checkpoint. */
     static boolean mayResumeLane(
             Message.BackfillOffer backfill,
             List<RemoteSubscription> subscriptions,
@@ -78,7 +78,8 @@ final class Resumption {
     }
 
     /**
-     * Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled.
+     * Returns whether a subscription that the remote peer had parked may continue from the position at which it was
+     * cancelled.
      */
     static boolean mayResumeParked(Message.Position parked, String collection, FilterTags tags, Published snapshot) {
         return parked.commit() != 0
@@ -87,8 +88,8 @@ final class Resumption {
     }
 
     /**
-     * Whether the commit belongs to our history, and the collections (null: all) still have every tombstone written
-     * after it.
+     * Returns whether the commit belongs to our history, and the collections (null: all) still have every tombstone
+     * written after it.
      */
     private static boolean isIntactAfter(
             long commit, int chain, @Nullable SortedSet<String> collections, Published snapshot) {

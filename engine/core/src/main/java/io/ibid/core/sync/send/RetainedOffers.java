@@ -71,8 +71,8 @@ final class RetainedOffers {
     private final Map<DocumentKey, Offer> refused = new TreeMap<>();
 
     /**
-     * The documents whose copies belong to other users, and whose probes wait for the next unit. The refusals of these
-     * probes must not overflow a REFUSED, which would hold back the present user's commits.
+     * The documents whose copies belong to other users, and whose digests wait for the next unit. The refusals of these
+     * digests must not overflow a REFUSED, which would hold back the present user's commits.
      */
     private final List<DocumentKey> postponed = new ArrayList<>();
 
@@ -340,7 +340,7 @@ final class RetainedOffers {
         return ofOthers;
     }
 
-    /** Whether the present user's copy of the document was refused in this session. */
+    /** Returns whether the present user's copy of the document was refused in this session. */
     boolean isRefused(DocumentKey key) {
         Offer offer = refused.get(key);
         return offer != null && !offer.isOfOthers;

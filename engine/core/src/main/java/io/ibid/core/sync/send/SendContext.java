@@ -50,12 +50,12 @@ record SendContext(
         return host.published();
     }
 
-    /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
+    /** Returns whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
     boolean mayShare(DocumentKey document) {
         return host.access().isInScope(remote, document.collection()) && mayRead(document);
     }
 
-    /** Whether the remote peer's permissions allow it to receive the document, or to learn its id. */
+    /** Returns whether the remote peer's permissions allow it to receive the document, or to learn its id. */
     boolean mayRead(DocumentKey document) {
         return host.access().mayRead(remote, document);
     }

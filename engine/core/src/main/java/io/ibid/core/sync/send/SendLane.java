@@ -205,7 +205,9 @@ final class SendLane {
         queue().noteArrival(key);
     }
 
-    /** Whether so many stale documents are queued that they must be sent before more departures are looked for. */
+    /**
+     * Returns whether so many stale documents are queued that they must be sent before more departures are looked for.
+     */
     boolean hasFullQueue() {
         return queue != null && queue.isFull();
     }
@@ -214,7 +216,7 @@ final class SendLane {
         return queue == null ? 0 : queue.evictions();
     }
 
-    /** Whether no document is queued, partly sent, or still to be asked about. */
+    /** Returns whether no document is queued, partly sent, or still to be asked about. */
     boolean isDrained() {
         return queuedDocuments() == 0 && stream.isFlushed() && candidates.isEmpty();
     }
@@ -251,8 +253,8 @@ final class SendLane {
     }
 
     /**
-     * Whether the lane must wait for credit, for the disk, for a reconciliation, for a HELD response, or for its
-     * shortlist.
+     * Returns whether the lane must wait for credit, for the disk, for a reconciliation, for a HELD response, or for
+     * its shortlist.
      */
     boolean isBlocked() {
         return !stream.maySend()
@@ -437,7 +439,7 @@ final class SendLane {
                 && (queue == null || queue.sentAt(entry.key()) != entry.commit());
     }
 
-    /** Whether this version came from the remote peer, and the peer cannot have evicted it since. */
+    /** Returns whether this version came from the remote peer, and the peer cannot have evicted it since. */
     private boolean isHeldByOrigin(ChangeEntry entry) {
         return context.remote().storeId().equals(entry.origin())
                 && !context.evictions().mayContain(entry.key())

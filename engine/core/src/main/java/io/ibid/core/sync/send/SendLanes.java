@@ -49,7 +49,7 @@ final class SendLanes {
         return all;
     }
 
-    /** The lane that carries the subscription. */
+    /** Returns the lane that carries the subscription. */
     SendLane of(RemoteSubscription subscription) {
         return all.stream()
                 .filter(lane -> lane.subscriptions().contains(subscription.id()))
@@ -143,7 +143,7 @@ final class SendLanes {
         }
     }
 
-    /** The filter tags that the next CHUNK or CUT must carry. */
+    /** Returns the filter tags that the next CHUNK or CUT must carry. */
     SortedMap<String, Long> takeTagChanges() {
         return context.tags().takeChanges(this::covers);
     }
@@ -182,12 +182,12 @@ final class SendLanes {
         return all.stream().anyMatch(lane -> lane.subscriptions().hasReopenedCollection());
     }
 
-    /** Whether any subscription is on the collection. */
+    /** Returns whether any subscription is on the collection. */
     boolean covers(String collection) {
         return all.stream().anyMatch(lane -> lane.subscriptions().covers(collection));
     }
 
-    /** Whether any subscription selects the document. */
+    /** Returns whether any subscription selects the document. */
     boolean selects(Record record) {
         return all.stream()
                 .anyMatch(lane -> lane.subscriptions().selects(record.key().collection(), record));
@@ -205,7 +205,7 @@ final class SendLanes {
         return all.stream().mapToInt(SendLane::queuedEvictions).sum();
     }
 
-    /** The scan position of each lane that has subscriptions. */
+    /** Returns the scan position of each lane that has subscriptions. */
     List<BacklogEstimate.Position> positions() {
         return all.stream()
                 .filter(lane -> !lane.subscriptions().isEmpty())

@@ -154,7 +154,7 @@ final class SendPump {
 
     // ---- skipping commits
 
-    /** Whether a step would have nothing to send but a heartbeat. */
+    /** Returns whether a step would have nothing to send but a heartbeat. */
     boolean isCaughtUp() {
         SendLane live = lanes.live();
         return scannedUpTo == unit.head()
@@ -200,7 +200,7 @@ final class SendPump {
         } else if (departures.hasUnchecked() && lanes.withFullQueue().isEmpty()) {
             departures.checkSome();
             if (session.isCrowded() && !departures.hasUnchecked()) {
-                step(); // a further turn would wait for the checks of all other sessions
+                step(); // a further iteration of the loop would wait for the checks of all other sessions
             } else {
                 wake();
             }
@@ -356,7 +356,7 @@ final class SendPump {
                 || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }
 
-    /** Whether the remote peer waits for a CUT even of an empty unit, to get its first resume token. */
+    /** Returns whether the remote peer waits for a CUT even of an empty unit, to get its first resume token. */
     private boolean isAwaited(long head) {
         LaneSubscriptions live = lanes.live().subscriptions();
         return unit.lastCut() == 0 && head > 0 && !live.isEmpty();

@@ -106,7 +106,7 @@ final class SendQueue {
         }
     }
 
-    /** The commit of the version that was sent; 0 for none. */
+    /** Returns the commit of the version that was sent; 0 for none. */
     long sentAt(DocumentKey key) {
         return sent.getOrDefault(key, 0L);
     }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *                    &lt;-- RANGES, and so on
  * WANT               --&gt;                            COLLECTING_WANTS
  * last WANT          --&gt;                            LOOKING_UP, then finished
- * PLAIN, in any turn --&gt;                            finished: everything is sent
+ * PLAIN, at any step --&gt;                            finished: everything is sent
  * </pre>
  */
 final class SendReconciliation {
@@ -156,7 +156,7 @@ final class SendReconciliation {
     }
 
     private static ProtocolException outOfTurn(Message.Recon message) {
-        return new ProtocolException("RECON of query " + message.query() + " out of turn");
+        return new ProtocolException("RECON of query " + message.query() + " out of order");
     }
 
     /** Abandons the reconciliations of subscriptions that SUBS has removed. */

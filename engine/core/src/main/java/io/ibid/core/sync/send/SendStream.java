@@ -134,7 +134,7 @@ final class SendStream {
         if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
             handOver(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
-            context.setAside().onSent(key, number); // the CUT tells that it is withheld, and its ACK clears it
+            context.setAside().onSent(key, number); // the CUT reports that it is withheld, and its ACK clears it
         }
     }
 
@@ -188,7 +188,7 @@ final class SendStream {
         }
     }
 
-    /** Whether another author has written the document, or earlier rights may have let it leave this device. */
+    /** Returns whether another author has written the document, or earlier rights may have let it leave this device. */
     private boolean mayExistElsewhere(Record record) {
         if (rightsHistory == null) {
             try (Published snapshot = context.published()) {
@@ -320,7 +320,7 @@ final class SendStream {
         return true;
     }
 
-    /** Whether the link may not last, and the remote peer can resume the lane. */
+    /** Returns whether the link may not last, and the remote peer can resume the lane. */
     boolean expectsInterruption() {
         return isCatchingUp && context.remote().resumesTransfers();
     }
@@ -363,7 +363,7 @@ final class SendStream {
         grantedBytes = credit.total();
     }
 
-    /** How many more bytes the remote peer allows. */
+    /** Returns how many more bytes the remote peer allows. */
     long credit() {
         return Ablation.NOCREDIT.isOn() ? Long.MAX_VALUE : grantedBytes - sentBytes;
     }
@@ -372,7 +372,7 @@ final class SendStream {
         return allowance() > 0 && !context.setAside().isSaving();
     }
 
-    /** The most bytes of the next CHUNK. */
+    /** Returns the most bytes of the next CHUNK. */
     private long allowance() {
         SessionContext session = context.session();
         if (isPaced()) {
@@ -395,7 +395,8 @@ final class SendStream {
     }
 
     /**
-     * Whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that is sent.
+     * Returns whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that
+     * is sent.
      */
     boolean isFull() {
         return buffer.hasReference() || buffer.sendableBytes() >= chunkBytes;

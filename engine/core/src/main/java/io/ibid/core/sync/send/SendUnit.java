@@ -179,12 +179,12 @@ final class SendUnit {
         return phase == Phase.AWAITING_ANSWER;
     }
 
-    /** Whether a CUT has closed a unit that is not acknowledged yet. */
+    /** Returns whether a CUT has closed a unit that is not acknowledged yet. */
     boolean isInFlight() {
         return phase != Phase.OPEN;
     }
 
-    /** Whether the next CUT has something to close, given the sequence number of the live lane's last CHUNK. */
+    /** Returns whether the next CUT has something to close, given the sequence number of the live lane's last CHUNK. */
     boolean hasContent(long liveSequence) {
         return phase == Phase.RESENDING || liveSequence > lastCutSequence;
     }
@@ -220,22 +220,22 @@ final class SendUnit {
         return lastNews <= acknowledged ? head : acknowledged;
     }
 
-    /** How much longer the live lane batches changes; 0 or less if it may send now. */
+    /** Returns how much longer the live lane batches changes; 0 or less if it may send now. */
     long batchDelayMs(long windowMs, long nowMs) {
         return isAwaitingAnswer() ? lastCutAtMs + windowMs - nowMs : 0;
     }
 
     /**
-     * How much longer a lazy live lane collects digests, so that many share one CUT and one ACK. A response to NEED
-     * does not wait.
+     * Returns how much longer a lazy live lane collects digests, so that many share one CUT and one ACK. A response to
+     * NEED does not wait.
      */
     long digestDelayMs(long nowMs) {
         return phase == Phase.RESENDING ? 0 : lastCutAtMs + DIGEST_WINDOW_MS - nowMs;
     }
 
     /**
-     * How much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came from the
-     * remote peer.
+     * Returns how much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came
+     * from the remote peer.
      */
     long heartbeatDelayMs(long nowMs) {
         SyncThreshold delay = lastNews > lastCut ? SyncThreshold.EMPTY_UNIT_MS : SyncThreshold.OWN_EMPTY_UNIT_MS;

@@ -131,7 +131,7 @@ public final class Sender {
         }
     }
 
-    /** Whether RESUME has arrived. Stays true after the session has ended. */
+    /** Returns whether RESUME has arrived. Stays true after the session has ended. */
     public boolean isResumed() {
         return phase != Phase.AWAITING_RESUME && phase != Phase.CLOSED_BEFORE_RESUME;
     }
@@ -271,8 +271,8 @@ public final class Sender {
     }
 
     /**
-     * Whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes before
-     * that subscription.
+     * Returns whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes
+     * before that subscription.
      */
     private boolean repeatsCompleteQuery(Message.Resume resume) {
         return subscriptions.withoutLane().stream()
@@ -352,7 +352,7 @@ public final class Sender {
     }
 
     /**
-     * Whether the remote peer has applied all lanes that were
+     * Returns whether the remote peer has applied all lanes that were
      * {@linkplain #hasResumedDespiteEvictions resumed despite evictions}.
      */
     public boolean hasDeliveredResumedLanes() {
@@ -521,7 +521,7 @@ public final class Sender {
     }
 
     /**
-     * Whether, until its next event, the sender may {@linkplain #skipTo skip} the commits that do not
+     * Returns whether, until its next event, the sender may {@linkplain #skipTo skip} the commits that do not
      * {@linkplain #isConcernedBy concern} it. An empty store's first commit is never skipped, since the remote peer may
      * be waiting for its first resume token.
      */
@@ -529,19 +529,19 @@ public final class Sender {
         return !subscriptions.hasWildcard() && context.setAside().isEmpty() && (!isResumed() || unit.head() > 0);
     }
 
-    /** Whether nothing is left to send, and the last unit is acknowledged. */
+    /** Returns whether nothing is left to send, and the last unit is acknowledged. */
     public boolean hasDeliveredAll() {
         return phase == Phase.STREAMING && pump.isCaughtUp() && !unit.isAwaitingAnswer();
     }
 
-    /** Whether all subscriptions are complete and nothing is left to send. */
+    /** Returns whether all subscriptions are complete and nothing is left to send. */
     public boolean isCaughtUp() {
         return phase == Phase.STREAMING && maySkipCommits() && pump.isCaughtUp();
     }
 
     /**
-     * Whether the commit evicts, comes from the remote peer, or changes a readable document that is selected before or
-     * after it.
+     * Returns whether the commit evicts, comes from the remote peer, or changes a readable document that is selected
+     * before or after it.
      */
     public boolean isConcernedBy(Commit commit) {
         if (commit.evicts() || remote.storeId().equals(commit.origin())) {
@@ -558,7 +558,7 @@ public final class Sender {
         return false;
     }
 
-    /** Whether the remote peer's permissions allow it to receive the document. */
+    /** Returns whether the remote peer's permissions allow it to receive the document. */
     public boolean mayRead(DocumentKey key) {
         return context.mayRead(key);
     }
@@ -661,7 +661,7 @@ public final class Sender {
         }
     }
 
-    /** Whether a lane sends the document anyway, so that a repair would only double the backlog. */
+    /** Returns whether a lane sends the document anyway, so that a repair would only double the backlog. */
     private boolean isInBacklog(DocumentKey key, Published snapshot) {
         Record record = snapshot.record(key);
         if (record != null
@@ -693,16 +693,16 @@ public final class Sender {
     // ---- the remote peer's progress
 
     /**
-     * The commit up to which the remote peer has all that it subscribes to. 0 during a backfill, which may send
-     * documents of any commit.
+     * Returns the commit up to which the remote peer has all documents that it subscribes to, or 0 during a backfill,
+     * which may send documents of any commit.
      */
     private long syncedUpTo() {
         return lanes.hasBackfill() ? 0 : unit.syncedUpTo();
     }
 
     /**
-     * The commit up to which the remote peer has all that it may read; -1 while a reopened collection is sent again.
-     * Unlimited before RESUME, because the peer's position is checked when it resumes.
+     * Returns the commit up to which the remote peer has all documents that it may read; -1 while a reopened collection
+     * is sent again. Unlimited before RESUME, because the peer's position is checked when it resumes.
      */
     public long deliveredUpTo() {
         if (!isResumed()) {
@@ -711,7 +711,7 @@ public final class Sender {
         return unit.closesReopenedCollection() || lanes.hasReopenedCollection() ? -1 : syncedUpTo();
     }
 
-    /** The commit up to which none of our changes is in flight to the remote peer. */
+    /** Returns the commit up to which none of our changes is in flight to the remote peer. */
     public long arrivedUpTo() {
         boolean isIdle =
                 isResumed() && !lanes.hasBackfill() && context.statistics().unacknowledgedDocuments() == 0;
@@ -744,17 +744,20 @@ public final class Sender {
         return subscriptions.queries();
     }
 
-    /** The {@link #queries}, and a device's query for its own small peer info. */
+    /** Returns the {@link #queries}, and a device's query for its own small peer info. */
     public List<SubscriptionQuery> allQueries() {
         return subscriptions.allQueries();
     }
 
-    /** The scan position of each lane that has subscriptions. */
+    /** Returns the scan position of each lane that has subscriptions. */
     public List<BacklogEstimate.Position> positions() {
         return isResumed() ? lanes.positions() : List.of();
     }
 
-    /** Whether no entry is partly sent and no CUT was sent lately, so that the session may reset its dictionaries. */
+    /**
+     * Returns whether no entry is partly sent and no CUT was sent lately, so that the session may reset its
+     * dictionaries.
+     */
     public boolean isQuiet() {
         return lanes.areFlushed()
                 && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(context.nowMs() - unit.lastCutAtMs());

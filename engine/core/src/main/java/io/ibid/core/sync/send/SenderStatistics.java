@@ -115,8 +115,8 @@ public final class SenderStatistics {
     }
 
     /**
-     * The documents withheld by scope or permission, by collection. A gap may delay documents that depend on it, but
-     * corrupts none.
+     * Returns the documents withheld by scope or permission, by collection. A gap may delay documents that depend on
+     * it, but corrupts none.
      */
     public SortedMap<String, Long> gaps() {
         SortedMap<String, Long> gaps = new TreeMap<>();

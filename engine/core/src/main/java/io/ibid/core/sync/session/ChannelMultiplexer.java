@@ -35,7 +35,7 @@ final class ChannelMultiplexer {
         this.channels = channels;
     }
 
-    /** Whether a frame belongs to a side channel. The session's own channel is 0. */
+    /** Returns whether a frame belongs to a side channel. The session's own channel is 0. */
     static boolean isSideChannel(byte[] frame) {
         return frame.length > 0 && frame[0] != 0;
     }

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  *   <li>changes a document that its remote peer may read, and that one of its subscriptions selects before or after the
  *       change;
  *   <li>comes from its remote peer, which may need repairs;
- *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one turn of the loop.
+ *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one iteration of the loop.
  * </ul>
  *
  * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught
@@ -74,12 +74,14 @@ public final class CommitDispatcher {
         return SyncThreshold.CROWD_SESSIONS.isExceededBy(active.size() + dormant.size());
     }
 
-    /** How often a session was given a commit. */
+    /** Returns how often a session was given a commit. */
     public long deliveries() {
         return deliveries;
     }
 
-    /** How many subscriptions the index has named for a changed document, each of which may have to be tested. */
+    /**
+     * Returns how many subscriptions the index has named for a changed document, each of which may have to be tested.
+     */
     public long candidates() {
         return candidates;
     }

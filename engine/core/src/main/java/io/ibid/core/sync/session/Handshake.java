@@ -57,12 +57,12 @@ final class Handshake {
         host.env().randomness().fill(nonce);
     }
 
-    /** The timestamp in our HELLO. */
+    /** Returns the timestamp in our HELLO. */
     long hlc() {
         return hlc;
     }
 
-    /** The random bytes in our HELLO, which identify this link. */
+    /** Returns the random bytes in our HELLO, which identify this link. */
     byte[] nonce() {
         return nonce;
     }
@@ -178,7 +178,7 @@ final class Handshake {
         return Objects.requireNonNull(received).key;
     }
 
-    /** How far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */
+    /** Returns how far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */
     long remoteClockAheadMs() {
         Clock clock = host.env().clock();
         return received == null ? 0 : received.clockOffsetMs + clock.monotonicMs() - clock.wallMs();

@@ -125,8 +125,8 @@ final class Keepalive {
     }
 
     /**
-     * Whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the stretch, and
-     * hears nothing else.
+     * Returns whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the
+     * stretch, and receives nothing else.
      */
     boolean owesPing(long nowMs) {
         return factor > 1 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(nowMs - lastSentMs));
@@ -216,7 +216,7 @@ final class Keepalive {
                 : null;
     }
 
-    /** The time that the threshold allows on this link. */
+    /** Returns the time that the threshold allows on this link. */
     private long scaled(SyncThreshold standard) {
         return Math.ceilDiv(standard.value() * link.profile().keepalivePercent(), 100);
     }

@@ -112,7 +112,7 @@ final class Pacer {
         this.out = out;
     }
 
-    /** The most bytes that the next piece of bulk data may have; 0 if it must wait. */
+    /** Returns the most bytes that the next piece of bulk data may have; 0 if it must wait. */
     int allowance() {
         return allowanceWithin(windowBytes);
     }

@@ -770,8 +770,8 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     /**
-     * Whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern} the
-     * sender.
+     * Returns whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern}
+     * the sender.
      */
     public boolean maySkipCommits() {
         return isOpen() && sender().maySkipCommits() && !receiver().awaitsOtherSenders();
@@ -782,12 +782,14 @@ public final class Session implements Link.Handler, SessionContext {
         return phase instanceof Phase.Ended || phase instanceof Phase.Closed;
     }
 
-    /** Whether we have admitted the remote peer, so that the directions exist. Stays true after the end. */
+    /** Returns whether we have admitted the remote peer, so that the directions exist. Stays true after the end. */
     public boolean wasOpened() {
         return phase.directions() != null;
     }
 
-    /** Whether the remote peer has admitted us too, which it shows by sending RESUME. Stays true after the end. */
+    /**
+     * Returns whether the remote peer has admitted us too, which it shows by sending RESUME. Stays true after the end.
+     */
     public boolean wasEstablished() {
         return wasOpened() && sender().isResumed();
     }
@@ -837,39 +839,39 @@ public final class Session implements Link.Handler, SessionContext {
         return link;
     }
 
-    /** The nonce of our HELLO. */
+    /** Returns the nonce of our HELLO. */
     public byte[] nonce() {
         return handshake.nonce();
     }
 
-    /** The code of the ERROR that either side has sent; null if there was none. */
+    /** Returns the code of the ERROR that either side has sent; null if there was none. */
     public @Nullable FaultCode error() {
         Message.Fault fault = phase.fault();
         return fault == null ? null : fault.code();
     }
 
-    /** Why the session has ended; null if it runs, if its end was routine, or if the link just closed. */
+    /** Returns why the session has ended; null if it runs, if its end was routine, or if the link just closed. */
     public @Nullable ConnectionFailure failure() {
         return failure;
     }
 
-    /** How far the remote peer's clock is ahead of ours; 0 before its HELLO. */
+    /** Returns how far the remote peer's clock is ahead of ours; 0 before its HELLO. */
     public long remoteClockAheadMs() {
         return handshake.remoteClockAheadMs();
     }
 
-    /** The least delay before reconnecting that the ERROR implies; 0 for none. */
+    /** Returns the least delay before reconnecting that the ERROR implies; 0 for none. */
     public long retryAfterMs() {
         Message.Fault fault = phase.fault();
         return fault == null ? 0 : fault.retryAfterMs();
     }
 
-    /** The remote peer's key, once it is known, and its address. For the log. */
+    /** Returns the remote peer's key, once it is known, and its address. For the log. */
     public String name() {
         return (remote == null ? "" : remote.peerKey() + " at ") + link.remoteAddress();
     }
 
-    /** The phase, the remote peer's progress and the state of both directions, in one line. */
+    /** Returns the phase, the remote peer's progress and the state of both directions, in one line. */
     @Override
     public String toString() {
         return !wasOpened()

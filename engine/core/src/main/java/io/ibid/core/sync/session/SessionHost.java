@@ -11,7 +11,7 @@ import java.util.List;
 /** The owner of sessions, to which each reports the steps of its life. Loop only. */
 public interface SessionHost {
 
-    /** The side channels that share each session's link. */
+    /** Returns the side channels that share each session's link. */
     List<SideChannel> sideChannels();
 
     ReceiverRegistry receivers();
@@ -23,7 +23,7 @@ public interface SessionHost {
 
     int sessionCount();
 
-    /** Whether this peer runs in the background profile. */
+    /** Returns whether this peer runs in the background profile. */
     boolean isInBackground();
 
     /**
@@ -37,7 +37,7 @@ public interface SessionHost {
      */
     void onHello(Session session, RemotePeer remote, byte[] remoteNonce);
 
-    /** Whether another session with the remote peer runs on a link that this session's link should replace. */
+    /** Returns whether another session with the remote peer runs on a link that this session's link should replace. */
     boolean hasWorseLink(Session session, RemotePeer remote);
 
     /**

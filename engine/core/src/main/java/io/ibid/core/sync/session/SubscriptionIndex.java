@@ -202,7 +202,7 @@ final class SubscriptionIndex {
         subscribersOf(collection).changes += documents;
     }
 
-    /** The documents of the session's collections that have changed since {@link #put}. */
+    /** Returns the documents of the session's collections that have changed since {@link #put}. */
     List<SkippedDocuments> skipped(Session session) {
         return Objects.requireNonNull(bySession.get(session)).members.stream()
                 .map(Member::skipped)

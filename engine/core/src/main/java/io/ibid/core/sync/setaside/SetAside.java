@@ -64,8 +64,8 @@ public record SetAside(
     }
 
     /**
-     * The state after a commit. An evicted document is no longer ours to send, unless it is retained. An incoming
-     * document is cleared when it has come from the remote peer, and is due for a retry when it has come from
+     * Returns the state after a commit. An evicted document is no longer ours to send, unless it is retained. An
+     * incoming document is cleared when it has come from the remote peer, and is due for a retry when it has come from
      * elsewhere.
      */
     public SetAside after(Commit commit, StoreId remoteStore) {

@@ -20,12 +20,12 @@ public final class SetAsideIndex {
 
     public SetAsideIndex() {}
 
-    /** An immutable snapshot, of only those peers with which something does not sync. */
+    /** Returns an immutable snapshot, of only those peers with which something does not sync. */
     public SortedMap<PeerKey, SetAside> byPeer() {
         return byPeer;
     }
 
-    /** The documents that do not sync to the peer. */
+    /** Returns the documents that do not sync to the peer. */
     public SetAsideList outgoing(PeerKey peer) {
         return byPeer.getOrDefault(peer, SetAside.NONE).outgoing();
     }
@@ -52,7 +52,9 @@ public final class SetAsideIndex {
         }
     }
 
-    /** Whether some remote peer has refused the document only for its timestamp, and so will accept it later. */
+    /**
+     * Returns whether some remote peer has refused the document only for its timestamp, and so will accept it later.
+     */
     public boolean isRefusedForClock(DocumentKey key) {
         for (SetAside setAside : byPeer.values()) {
             SetAsideList.Entry entry = setAside.outgoing().documents().get(key);

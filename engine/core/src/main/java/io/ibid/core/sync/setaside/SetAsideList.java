@@ -75,17 +75,17 @@ public final class SetAsideList {
         return documents.isEmpty() && !hasUnlisted();
     }
 
-    /** Whether there may be further documents that do not sync. */
+    /** Returns whether there may be further documents that do not sync. */
     public boolean hasUnlisted() {
         return unlistedMark != NO_MARK;
     }
 
-    /** The smallest mark of the documents that are not listed. */
+    /** Returns the smallest mark of the documents that are not listed. */
     public long unlistedMark() {
         return unlistedMark;
     }
 
-    /** The smallest mark of all documents, listed or not. */
+    /** Returns the smallest mark of all documents, listed or not. */
     public long leastMark() {
         return leastMark;
     }

@@ -31,14 +31,14 @@ final class LagCounter {
         this.scopes = scopes;
     }
 
-    /** The changed documents that all counts so far have looked at. */
+    /** Returns the changed documents that all counts so far have looked at. */
     long examined() {
         return examined;
     }
 
     /**
-     * Null if the peer's subscriptions are unknown, or if the count has stopped at its limit before it found a document
-     * for the peer.
+     * Returns null if the peer's subscriptions are unknown, or if the count has stopped at its limit before it found a
+     * document for the peer.
      */
     @Nullable
     BacklogEstimate backlog(PeerStatus peer) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 /** One peer's permissions and subscriptions, for {@code system:peer_access}. Immutable. */
 record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQuery> subscriptions) {
 
-    /** The remote peer of an open session. */
+    /** Returns the remote peer of an open session. */
     static PeerAccess of(Session session) {
         RemotePeer remote = Objects.requireNonNull(session.remote());
         return new PeerAccess(

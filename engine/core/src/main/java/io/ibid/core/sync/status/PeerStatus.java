@@ -149,7 +149,7 @@ record PeerStatus(
                 .build();
     }
 
-    /** The row of {@code system:sync_peers}. */
+    /** Returns the row of {@code system:sync_peers}. */
     Value.Struct row(Published now, @Nullable BacklogEstimate backlog) {
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("_id", Value.of(key.toString()))

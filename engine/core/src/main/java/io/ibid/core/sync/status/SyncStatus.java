@@ -43,13 +43,13 @@ public final class SyncStatus {
 
     /** The connections of a database. Loop only. */
     public interface Connections {
-        /** Whether sync is started. */
+        /** Returns whether sync is started. */
         boolean isRunning();
 
-        /** The sessions with a remote peer, oldest first. */
+        /** Returns the sessions with a remote peer, oldest first. */
         List<Session> with(PeerKey peer);
 
-        /** The configured addresses; none while sync is stopped. */
+        /** Returns the configured addresses; none while sync is stopped. */
         List<AddressStatus> addresses();
     }
 
@@ -190,7 +190,7 @@ public final class SyncStatus {
         return gaps;
     }
 
-    /** The configured addresses; none while sync is stopped. */
+    /** Returns the configured addresses; none while sync is stopped. */
     public List<AddressStatus> addresses() {
         return snapshot.addresses();
     }
@@ -204,7 +204,7 @@ public final class SyncStatus {
         return undelivered;
     }
 
-    /** The undelivered work at this moment. */
+    /** Returns the undelivered work at this moment. */
     public List<Undelivered> undeliveredWork() {
         try (Published now = host.published()) {
             return undelivered.list(now);
@@ -221,7 +221,7 @@ public final class SyncStatus {
         }
     }
 
-    /** The peers, each with the synced commit that undelivered work allows. */
+    /** Returns the peers, each with the synced commit that undelivered work allows. */
     private List<PeerStatus> peers(Snapshot current, Published now) {
         long atServers = undelivered.syncedUpTo(now, true);
         long atOthers = undelivered.syncedUpTo(now, false);
@@ -291,8 +291,9 @@ public final class SyncStatus {
     }
 
     /**
-     * The remote peers' rows of {@code system:sync_peers}, at a bounded cost. Backlogs are counted, those of connected
-     * peers first, until together they reach the limit for one. The lag of the remaining peers has only its commits.
+     * Returns the remote peers' rows of {@code system:sync_peers}, at a bounded cost. Backlogs are counted, those of
+     * connected peers first, until together they reach the limit for one. The lag of the remaining peers has only its
+     * commits.
      */
     public List<Value.Struct> peerOverview() {
         Snapshot current = snapshot;
@@ -310,8 +311,8 @@ public final class SyncStatus {
     }
 
     /**
-     * The verified login of each remote peer's present or last session. A peer that has had none since the database was
-     * opened is missing.
+     * Returns the verified login of each remote peer's present or last session. A peer that has had none since the
+     * database was opened is missing.
      */
     public SortedMap<PeerKey, Grant> lastLogins() {
         SortedMap<PeerKey, Grant> logins = new TreeMap<>();

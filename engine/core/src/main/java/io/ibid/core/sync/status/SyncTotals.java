@@ -33,7 +33,7 @@ public record SyncTotals(
                 Long.MAX_VALUE);
     }
 
-    /** The share of sessions that have not closed. */
+    /** Returns the share of sessions that have not closed. */
     static SyncTotals of(Collection<Session> sessions) {
         long sentBytes = 0;
         long receivedBytes = 0;

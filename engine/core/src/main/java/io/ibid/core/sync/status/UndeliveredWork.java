@@ -49,7 +49,8 @@ public final class UndeliveredWork implements UndeliveredSource {
     }
 
     /**
-     * A row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id can be.
+     * Returns a row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id
+     * can be.
      */
     static Value.Struct row(Undelivered work) {
         AttachmentId content = work.content();
@@ -74,7 +75,8 @@ public final class UndeliveredWork implements UndeliveredSource {
     }
 
     /**
-     * The rows of {@code system:unsynced_evictions}. The store counts the retained copies, so they need not be listed.
+     * Returns the rows of {@code system:unsynced_evictions}. The store counts the retained copies, so they need not be
+     * listed.
      */
     List<Value.Struct> hiddenByCollection(Published now) {
         SortedMap<String, Size> copies = now.retained().sizes();

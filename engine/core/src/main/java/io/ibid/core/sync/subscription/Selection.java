@@ -42,7 +42,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return new Selection(collections.stream().filter(passes).toList(), query);
     }
 
-    /** Whether documents can enter and leave the selection. */
+    /** Returns whether documents can enter and leave the selection. */
     public boolean isFiltered() {
         return query != null && !query.isUnfiltered();
     }

@@ -74,7 +74,7 @@ public final class Subscriptions {
         return queries.containsKey(query);
     }
 
-    /** The distinct queries in a fixed order, without those on system collections, which select nothing. */
+    /** Returns the distinct queries in a fixed order, without those on system collections, which select nothing. */
     public List<SubscriptionQuery> queries() {
         List<SubscriptionQuery> result = new ArrayList<>();
         for (Counted counted : queries.values()) {
@@ -85,7 +85,7 @@ public final class Subscriptions {
         return result;
     }
 
-    /** The queries to send to this remote peer. */
+    /** Returns the queries to send to this remote peer. */
     public List<SubscriptionQuery> queriesFor(RemotePeer remote) {
         List<SubscriptionQuery> result = queries();
         if (serverQuery != null && remote.isServer()) {

@@ -50,7 +50,7 @@ public final class ByLane<T> {
         return found;
     }
 
-    /** Whether no lane was ever used. */
+    /** Returns whether no lane was ever used. */
     boolean isEmpty() {
         return values.length == 0;
     }

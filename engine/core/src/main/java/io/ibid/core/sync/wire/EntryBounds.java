@@ -25,7 +25,7 @@ public final class EntryBounds {
     private EntryBounds() {}
 
     /**
-     * Why the delta cannot be sent; null when it can.
+     * Returns why the delta cannot be sent; null when it can.
      *
      * @param recordBytes the size of the stored record that the delta comes from
      * @param takesLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
@@ -40,7 +40,7 @@ public final class EntryBounds {
     }
 
     /**
-     * Whether every reader accepts the document. If that is not certain, the other checks decide on
+     * Returns whether every reader accepts the document. If that is not certain, the other checks decide on
      * its delta.
      */
     public static boolean surelyFits(PlainFields document, int recordBytes) {

@@ -208,7 +208,7 @@ final class EntryReader {
         return (tag & ~EntryWriter.SAME_DOT) == (EntryWriter.ONE_CELL | rank);
     }
 
-    /** The dot of a slot with one cell. */
+    /** Returns the dot of a slot with one cell. */
     private Dot dot(ByteReader in, int tag) {
         if ((tag & EntryWriter.SAME_DOT) == 0) {
             previousDot = dictionaries.dot(in);

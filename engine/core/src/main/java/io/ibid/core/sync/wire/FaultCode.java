@@ -36,7 +36,7 @@ public enum FaultCode {
 
     private static final FaultCode[] CODES = values();
 
-    /** Whether the error recurs until a user changes a setting or logs in, so that it deserves a warning. */
+    /** Returns whether the error recurs until a user changes a setting or logs in, so that it deserves a warning. */
     public boolean needsUserAction() {
         return switch (this) {
             case VERSION, DATABASE, SELF, COPY, AUTH -> true;
@@ -44,12 +44,12 @@ public enum FaultCode {
         };
     }
 
-    /** Whether the error recurs until a setting is changed. */
+    /** Returns whether the error recurs until a setting is changed. */
     public boolean isMisconfiguration() {
         return needsUserAction() && this != AUTH;
     }
 
-    /** Whether the error becomes the remote peer's {@code last_error}. */
+    /** Returns whether the error becomes the remote peer's {@code last_error}. */
     public boolean isShownAsLastError(boolean isFromRemote) {
         return switch (this) {
             case DUPLICATE, STOPPING -> false;
@@ -58,7 +58,7 @@ public enum FaultCode {
         };
     }
 
-    /** Whether only a peer that breaks the protocol can cause the error. */
+    /** Returns whether only a peer that breaks the protocol can cause the error. */
     public boolean isViolation() {
         return switch (this) {
             case PROTOCOL, LIMIT, CREDIT, NEED -> true;
@@ -66,7 +66,7 @@ public enum FaultCode {
         };
     }
 
-    /** Whether healthy peers end sessions with this error. */
+    /** Returns whether healthy peers end sessions with this error. */
     public boolean isRoutine() {
         return this == DUPLICATE || this == STOPPING;
     }
@@ -85,7 +85,7 @@ public enum FaultCode {
         };
     }
 
-    /** The name in docs/internals/sync.md. */
+    /** Returns the name in docs/internals/sync.md. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -120,7 +120,7 @@ public final class FrameReader {
         return LinkTerms.NONE;
     }
 
-    /** The next message of the frame, or null at its end. */
+    /** Returns the next message of the frame, or null at its end. */
     public @Nullable Message next() {
         budget.close();
         while (in.remaining() > 0) {
@@ -161,12 +161,15 @@ public final class FrameReader {
         }
     }
 
-    /** The greatest multiple of the keepalive interval that the remote peer has asked for so far, and at least 1. */
+    /**
+     * Returns the greatest multiple of the keepalive interval that the remote peer has asked for so far, and at least
+     * 1.
+     */
     public int keepaliveFactor() {
         return keepaliveFactor;
     }
 
-    /** Whether the remote peer has last reported the background profile. */
+    /** Returns whether the remote peer has last reported the background profile. */
     public boolean isInBackground() {
         return isInBackground;
     }
@@ -431,7 +434,7 @@ public final class FrameReader {
                 tags);
     }
 
-    /** A CUT closes all that its lanes have carried so far, so it must not fall inside an entry. */
+    /** A CUT closes all entries that its lanes have carried so far, so it must not fall inside an entry. */
     private long cutSequence(int lane) {
         LaneReader reader = lanes.find(lane);
         if (reader == null) {

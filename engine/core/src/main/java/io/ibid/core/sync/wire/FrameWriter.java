@@ -45,7 +45,7 @@ public final class FrameWriter {
         this.hlc = hlc;
     }
 
-    /** The lane's stream of entries. */
+    /** Returns the lane's stream of entries. */
     public LaneWriter lane(int lane) {
         return lanes.get(lane, number -> new LaneWriter(new DictionaryWriter(hlc)));
     }
@@ -65,7 +65,7 @@ public final class FrameWriter {
         return current;
     }
 
-    /** The bytes of the current frame; 0 if no message was added. */
+    /** Returns the bytes of the current frame; 0 if no message was added. */
     public int size() {
         return out.size();
     }

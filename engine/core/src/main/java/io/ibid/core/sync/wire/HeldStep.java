@@ -11,7 +11,7 @@ import java.util.List;
  */
 public sealed interface HeldStep {
 
-    /** Whether the sender of the direction sends this step, rather than its receiver. */
+    /** Returns whether the sender of the direction sends this step, rather than its receiver. */
     default boolean isFromSender() {
         return this instanceof Ask || this instanceof Listing;
     }

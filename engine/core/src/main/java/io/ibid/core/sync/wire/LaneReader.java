@@ -22,12 +22,12 @@ final class LaneReader {
         this.entries = new EntryReader(dictionaries);
     }
 
-    /** Whether only a part of the last entry has arrived. */
+    /** Returns whether only a part of the last entry has arrived. */
     boolean isInsideEntry() {
         return partialLength > 0;
     }
 
-    /** The number of CHUNKs read so far. */
+    /** Returns the number of CHUNKs read so far. */
     long sequence() {
         return sequence;
     }

@@ -91,12 +91,12 @@ public final class LaneWriter {
         }
     }
 
-    /** The bytes that no CHUNK has taken yet. */
+    /** Returns the bytes that no CHUNK has taken yet. */
     public int pending() {
         return end - start;
     }
 
-    /** The pieces of the entry that was appended last, which has so many bytes. */
+    /** Returns the pieces of the entry that was appended last, which has so many bytes. */
     public List<Piece> piecesOfLast(int entryBytes) {
         return Piece.cut(stream, end - entryBytes, end);
     }

@@ -23,7 +23,7 @@ public sealed interface Message {
     /** No collection has a filter. */
     SortedMap<String, Long> NO_TAGS = Collections.emptySortedMap();
 
-    /** The name in docs/internals/wire.md, for errors and traces. */
+    /** Returns the name in docs/internals/wire.md, for errors and traces. */
     default String label() {
         return MessageType.of(this).name();
     }
@@ -73,7 +73,9 @@ public sealed interface Message {
         public static final long RESURRECTS = 128;
         /** The peer has a login or issues them. It exchanges revocations, and vouches for references to attachments. */
         public static final long LOGINS = 256;
-        /** Of two links to one remote peer, the peer keeps the one with the better profile, whoever dialed it. */
+        /**
+         * Of two links to one remote peer, the peer keeps the one with the better profile, whichever peer dialed it.
+         */
         public static final long RANKED_LINKS = 2048;
         /** The peer relays circuits. A server accepts the presence records of its devices. */
         public static final long ROUTING = 512;
@@ -289,8 +291,8 @@ public sealed interface Message {
             FILTER;
 
             /**
-             * Whether the receiver has seen commits that the sender does not have, which means that the sender was
-             * restored or copied.
+             * Returns whether the receiver has seen commits that the sender does not have, which means that the sender
+             * was restored or copied.
              */
             public boolean provesRestore() {
                 return this == CHAIN || this == AHEAD;
@@ -362,7 +364,10 @@ public sealed interface Message {
             return new Entry(key, Delta.digest(vv).requireValid(), null, null, true);
         }
 
-        /** Whether the entry's values needed more memory than a message may take. Its delta is then only a digest. */
+        /**
+         * Returns whether the entry's values needed more memory than a message may take. Its delta is then only a
+         * digest.
+         */
         public boolean isSkipped() {
             return isSkipped;
         }
@@ -371,7 +376,7 @@ public sealed interface Message {
             return key;
         }
 
-        /** A server's signature on the sender's version; null for none. */
+        /** Returns a server's signature on the sender's version; null for none. */
         public @Nullable VersionSignature signature() {
             return signature;
         }
@@ -385,7 +390,7 @@ public sealed interface Message {
             return delta == null ? Objects.requireNonNull(plain).toDelta() : delta;
         }
 
-        /** Null unless the delta is a plain document. */
+        /** Returns null unless the delta is a plain document. */
         public @Nullable PlainDocument plain() {
             return plain;
         }

@@ -13,7 +13,7 @@ public sealed interface ReconStep {
     /** The most ranges and items in one message. */
     int RANGES_MAX = 20_000;
 
-    /** Whether the sender of the direction sends this step, rather than its receiver. */
+    /** Returns whether the sender of the direction sends this step, rather than its receiver. */
     default boolean isFromSender() {
         return this instanceof Equal || this instanceof Ranges || this instanceof Declined;
     }

@@ -49,17 +49,17 @@ public enum SetAsideReason {
         return ordinal();
     }
 
-    /** Whether the receiver stops refusing a version once another peer has brought it. */
+    /** Returns whether the receiver stops refusing a version once another peer has brought it. */
     public boolean isMootOnceHeld() {
         return this == CLOCK || this == PERMISSION;
     }
 
-    /** The {@code reason} in {@code system:sync_degradations}. */
+    /** Returns the {@code reason} in {@code system:sync_degradations}. */
     public String label() {
         return label;
     }
 
-    /** The cause and the remedy, as the second half of a sentence about a document. */
+    /** Returns the cause and the remedy, as the second half of a sentence about a document. */
     public String explanation() {
         return explanation;
     }
