@@ -34,7 +34,7 @@ final class LossResponder {
 
     private final ChannelLink link;
     private final Writer writer;
-    private boolean isAnswering;
+    private boolean isResponding;
     private boolean hasWarned;
 
     /** Derived on first use. */
@@ -46,12 +46,12 @@ final class LossResponder {
     }
 
     void on(LossMessage.Ask ask) {
-        if (isAnswering) {
+        if (isResponding) {
             throw new MalformedException("an ASK before the response to the last one");
         }
-        isAnswering = true;
-        Answer answer = new Answer(ask.documents());
-        writer.submit(answer::decide, decided -> {
+        isResponding = true;
+        Response response = new Response(ask.documents());
+        writer.submit(response::decide, decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.warn(
                         "Checking for changes that this server has lost failed, and is retried in the next session of {}: {}",
@@ -59,9 +59,9 @@ final class LossResponder {
                         cause.getMessage());
                 return;
             }
-            isAnswering = false;
-            warnOnce(answer.losses);
-            link.send(new LossMessage.Missing(answer.missing).encode());
+            isResponding = false;
+            warnOnce(response.losses);
+            link.send(new LossMessage.Missing(response.missing).encode());
         });
     }
 
@@ -89,7 +89,7 @@ final class LossResponder {
      * The response to one ASK. The constructor reads the device's rights on the loop, and {@code decide} reads the
      * store under the write lock.
      */
-    private final class Answer {
+    private final class Response {
         private final List<Delivered> documents;
 
         /** For each document, the events about which the device may learn. */
@@ -100,7 +100,7 @@ final class LossResponder {
         private final List<Loss> losses = new ArrayList<>();
         private final Loss loss;
 
-        Answer(List<Delivered> documents) {
+        Response(List<Delivered> documents) {
             this.documents = documents;
             for (int i = 0; i < documents.size(); i++) {
                 Delivered document = documents.get(i);

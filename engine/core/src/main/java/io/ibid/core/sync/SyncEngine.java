@@ -365,7 +365,7 @@ public final class SyncEngine {
     /** Expires the remote peers that have had no session for so long. */
     public void expirePeers(long retentionMs) {
         sessions.markPeersSeen();
-        host.peers().expire(retentionMs, host.deliveries()::dropReceipt);
+        host.peers().expire(retentionMs, host.deliveries()::dropAcknowledgement);
         host.deliveries().expire(retentionMs);
     }
 
@@ -382,7 +382,7 @@ public final class SyncEngine {
             return false;
         }
         receivers.onStoreGone(peer.storeId());
-        host.deliveries().dropReceipt(key);
+        host.deliveries().dropAcknowledgement(key);
         host.peers().expire(peer);
         status.refresh();
         return true;

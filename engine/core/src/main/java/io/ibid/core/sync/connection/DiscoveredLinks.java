@@ -35,7 +35,7 @@ final class DiscoveredLinks implements MeshLinks {
     private final Map<Session, DiscoveredDial> dials = new LinkedHashMap<>();
 
     /** The discovered sessions that have had a HELLO, whichever end dialed. */
-    private final Set<Session> greeted = new LinkedHashSet<>();
+    private final Set<Session> identified = new LinkedHashSet<>();
 
     private Runnable listener = () -> {};
     private ChooserSettings settings = new ChooserSettings(0, 0, false, true);
@@ -86,7 +86,7 @@ final class DiscoveredLinks implements MeshLinks {
 
     @Override
     public boolean hasDiscoveredLinks() {
-        return !greeted.isEmpty();
+        return !identified.isEmpty();
     }
 
     @Override
@@ -142,7 +142,7 @@ final class DiscoveredLinks implements MeshLinks {
     /** Fails the new session, or an older one with the same peer, if it must not continue. */
     void onHello(Session session, RemotePeer remote) {
         if (isDiscovered(session)) {
-            greeted.add(session);
+            identified.add(session);
         }
         notifyListener();
         DiscoveredDial dial = dials.get(session);
@@ -200,7 +200,7 @@ final class DiscoveredLinks implements MeshLinks {
     }
 
     void onClosed(Session session, String reason) {
-        greeted.remove(session);
+        identified.remove(session);
         notifyListener();
         DiscoveredDial dial = dials.remove(session);
         if (dial != null) {

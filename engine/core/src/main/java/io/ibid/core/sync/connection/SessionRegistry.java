@@ -295,7 +295,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         StoreId formerStore = known == null ? null : known.storeId();
         host.peers().register(remote);
         discardBackfillsIfReplaced(remote.peerKey(), formerStore);
-        host.deliveries().met(remote);
+        host.deliveries().onSessionStarted(remote);
         if (remote.isServer() && !host.access().serves(remote)) {
             host.tombstones().onServerConnected(remote.tombstoneTtlHours());
         }
@@ -404,7 +404,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             });
             if (sessionsByPeer.isEmpty()) {
                 try (Published now = host.published()) {
-                    host.deliveries().parted(now.commitId());
+                    host.deliveries().onLastSessionEnded(now.commitId());
                 }
             }
         }

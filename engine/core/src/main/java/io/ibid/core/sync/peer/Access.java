@@ -5,7 +5,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
-import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
@@ -107,9 +107,9 @@ public final class Access {
      * Returns the rules for passing on the documents that the remote peer may read. A regional server may pass on every
      * document that it holds.
      */
-    public Handover handover(RemotePeer remote) {
+    public RelayPolicy relayPolicy(RemotePeer remote) {
         Permissions own = remote.checksLogin() && isDevice() ? login.grant().permissions() : Permissions.ALL;
-        return new Handover(
+        return new RelayPolicy(
                 own.write(),
                 remote.grant().permissions().write(),
                 remote.isServer(),

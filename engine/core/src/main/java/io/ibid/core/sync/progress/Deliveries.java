@@ -66,7 +66,7 @@ public final class Deliveries implements DeliveryStatus {
     private final SetAsideIndex setAside;
     private final Clock clock;
     private final Writer writer;
-    private final Map<PeerKey, Receipt> receipts = new ConcurrentSkipListMap<>();
+    private final Map<PeerKey, PeerAck> acks = new ConcurrentSkipListMap<>();
     private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile boolean areScopesSet;
 
@@ -105,7 +105,7 @@ public final class Deliveries implements DeliveryStatus {
      *
      * @param wanted callable by any thread
      */
-    private record Receipt(
+    private record PeerAck(
             StoreId store, boolean isServer, long commit, Predicate<Record> wanted, SyncScopes scopes, long wallMs) {
         boolean covers(Record record, long upTo) {
             return upTo <= commit && scopes.of(record.key().collection()).admits(isServer) && wanted.test(record);
@@ -131,9 +131,9 @@ public final class Deliveries implements DeliveryStatus {
                 expectServer();
             } else if (row.isServer()) {
                 expectServer();
-                receipts.put(
+                acks.put(
                         PeerKey.of(row.peerKey()),
-                        new Receipt(
+                        new PeerAck(
                                 row.storeId(),
                                 true,
                                 row.commit(),
@@ -144,8 +144,8 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
-    private Receipt receipt(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
-        return new Receipt(store, ofServer, commit, wanted, scopes, clock.wallMs());
+    private PeerAck ack(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
+        return new PeerAck(store, ofServer, commit, wanted, scopes, clock.wallMs());
     }
 
     // ---- who is expected to get the changes
@@ -211,7 +211,7 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /** Called when the last session has ended, with the newest commit at that time. */
-    public void parted(long commit) {
+    public void onLastSessionEnded(long commit) {
         exposedUpTo = Math.min(exposedUpTo, commit);
     }
 
@@ -220,15 +220,15 @@ public final class Deliveries implements DeliveryStatus {
         return commit <= exposedUpTo;
     }
 
-    public void met(RemotePeer remote) {
+    public void onSessionStarted(RemotePeer remote) {
         exposedUpTo = Long.MAX_VALUE;
         expectRemotePeer();
         if (remote.isServer()) {
             expectServer();
         }
-        Receipt known = receipts.get(remote.peerKey());
+        PeerAck known = acks.get(remote.peerKey());
         if (deliversTo(remote) && (known == null || !known.store.equals(remote.storeId()))) {
-            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), 0, any -> false));
+            acks.put(remote.peerKey(), ack(remote.storeId(), remote.isServer(), 0, any -> false));
         }
     }
 
@@ -237,7 +237,7 @@ public final class Deliveries implements DeliveryStatus {
     /** @param wanted the documents that the acknowledgement covers; callable by any thread */
     public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
         if (deliversTo(remote)) {
-            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
+            acks.put(remote.peerKey(), ack(remote.storeId(), remote.isServer(), commit, wanted));
             if (remote.isServer()) {
                 saveScopes();
             }
@@ -247,7 +247,7 @@ public final class Deliveries implements DeliveryStatus {
     private void saveScopes() {
         SortedMap<String, SyncScope> withheld = new TreeMap<>();
         Stream<SyncScopes> acknowledged =
-                receipts.values().stream().filter(Receipt::isServer).map(Receipt::scopes);
+                acks.values().stream().filter(PeerAck::isServer).map(PeerAck::scopes);
         Stream.concat(acknowledged, Stream.of(scopes))
                 .forEach(each -> each.byCollection().forEach((collection, scope) -> {
                     if (!scope.admits(true)) {
@@ -292,8 +292,7 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public boolean knowsScopes() {
-        return savedScopes != null
-                || receipts.values().stream().noneMatch(receipt -> receipt.isServer && receipt.commit > 0);
+        return savedScopes != null || acks.values().stream().noneMatch(ack -> ack.isServer && ack.commit > 0);
     }
 
     @Override
@@ -306,14 +305,14 @@ public final class Deliveries implements DeliveryStatus {
      * Drops the peer's acknowledgement. This must precede the peer's expiry, which drops its refusals: the
      * acknowledgement alone would cover the refused changes too.
      */
-    public void dropReceipt(PeerKey peer) {
-        receipts.remove(peer);
+    public void dropAcknowledgement(PeerKey peer) {
+        acks.remove(peer);
     }
 
     /** Drops the acknowledgements that are older than this, except those of servers. */
     public void expire(long keptMs) {
         long endMs = clock.wallMs() - keptMs;
-        receipts.values().removeIf(receipt -> !receipt.isServer && receipt.wallMs <= endMs);
+        acks.values().removeIf(ack -> !ack.isServer && ack.wallMs <= endMs);
     }
 
     @Override
@@ -334,10 +333,10 @@ public final class Deliveries implements DeliveryStatus {
     @Override
     public boolean isSettled(Record record, long commit) {
         DocumentKey key = record.key();
-        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
-            Receipt receipt = each.getValue();
-            if (endsAt(receipt.isServer, key.collection())
-                    && receipt.covers(record, commit)
+        for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
+            PeerAck ack = each.getValue();
+            if (endsAt(ack.isServer, key.collection())
+                    && ack.covers(record, commit)
                     && commit <= setAside.outgoing(each.getKey()).mark(key)) {
                 return true;
             }
@@ -357,13 +356,12 @@ public final class Deliveries implements DeliveryStatus {
 
     private long settledUpTo(String collection, ToLongFunction<SetAsideList> mark) {
         long settled = 0;
-        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
-            Receipt receipt = each.getValue();
-            if (receipt.isServer
+        for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
+            PeerAck ack = each.getValue();
+            if (ack.isServer
                     && endsAt(true, collection)
-                    && receipt.scopes.of(collection).admits(true)) {
-                settled =
-                        Math.max(settled, Math.min(receipt.commit, mark.applyAsLong(setAside.outgoing(each.getKey()))));
+                    && ack.scopes.of(collection).admits(true)) {
+                settled = Math.max(settled, Math.min(ack.commit, mark.applyAsLong(setAside.outgoing(each.getKey()))));
             }
         }
         return settled;
@@ -390,11 +388,11 @@ public final class Deliveries implements DeliveryStatus {
         DocumentKey key = record.key();
         for (Map.Entry<PeerKey, SetAside> each : setAside.byPeer().entrySet()) {
             SetAsideList.Entry listed = each.getValue().outgoing().documents().get(key);
-            Receipt receipt = receipts.get(each.getKey());
-            if (listed == null || !endsAt(receipt != null && receipt.isServer, key.collection())) {
+            PeerAck ack = acks.get(each.getKey());
+            if (listed == null || !endsAt(ack != null && ack.isServer, key.collection())) {
                 continue;
             }
-            if (stillApplies(listed.reason(), record, receipt)) {
+            if (stillApplies(listed.reason(), record, ack)) {
                 return listed.reason();
             }
         }
@@ -402,10 +400,10 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /** A change since the refusal may have shrunk the document, or may come from a corrected clock. */
-    private static boolean stillApplies(SetAsideReason reason, Record record, @Nullable Receipt receipt) {
+    private static boolean stillApplies(SetAsideReason reason, Record record, @Nullable PeerAck ack) {
         return switch (reason) {
             case TOO_LARGE -> isTooLarge(record);
-            case CLOCK, BOUNDS, MEMORY -> receipt == null || record.commit() <= receipt.commit;
+            case CLOCK, BOUNDS, MEMORY -> ack == null || record.commit() <= ack.commit;
             case PERMISSION, UNKNOWN -> true;
         };
     }
@@ -417,8 +415,7 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public boolean endsAt(StoreId remote, String collection) {
-        boolean isOfServer =
-                receipts.values().stream().anyMatch(receipt -> receipt.isServer && receipt.store.equals(remote));
+        boolean isOfServer = acks.values().stream().anyMatch(ack -> ack.isServer && ack.store.equals(remote));
         return isOfServer || endsAt(false, collection);
     }
 

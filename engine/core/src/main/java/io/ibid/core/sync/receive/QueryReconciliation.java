@@ -2,7 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.CheckedPhase;
-import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.context.SessionKey;
@@ -109,7 +109,7 @@ final class QueryReconciliation {
     private record Inventory(ItemSet.@Nullable Builder items, boolean hasUnselectedCopies) {}
 
     private final ReceiveContext context;
-    private final Handover handover;
+    private final RelayPolicy relay;
     private final SessionKey key;
     private final long query;
     private final Selection selection;
@@ -134,7 +134,7 @@ final class QueryReconciliation {
             Listener listener) {
         this.slice = slice;
         this.context = context;
-        this.handover = context.access().handover(context.remote());
+        this.relay = context.access().relayPolicy(context.remote());
         this.key = key;
         this.query = query;
         this.selection = selection;
@@ -151,7 +151,7 @@ final class QueryReconciliation {
         long commit = snapshot.commitId();
         key.onScanStarted(selection, commit);
         Supplier<Inventory> scan = () -> new Inventory(
-                selection.items(snapshot, key.hash(), context::mayCompare, handover),
+                selection.items(snapshot, key.hash(), context::mayCompare, relay),
                 candidates != null && candidates.exist(snapshot));
         context.offload(scan, task -> {
             key.onScanEnded(
@@ -223,7 +223,7 @@ final class QueryReconciliation {
     private void narrow(Reconciliation state, List<Range> ranges) {
         List<Range> replies;
         try {
-            replies = state.answer(ranges);
+            replies = state.respondTo(ranges);
         } catch (IllegalArgumentException e) {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
@@ -293,7 +293,7 @@ final class QueryReconciliation {
                 key.hash(),
                 (record, hash) -> wanted.computeIfPresent(
                         hash,
-                        (same, none) -> context.mayCompare(record.key()) && !handover.lacksSignature(snapshot, record)
+                        (same, none) -> context.mayCompare(record.key()) && !relay.lacksSignature(snapshot, record)
                                 ? record.vv()
                                 : none));
         return wanted;

@@ -33,7 +33,7 @@ public final class Reconciliation {
         this(own, isReceiver, null);
     }
 
-    /** @param slice null to find all differences; otherwise the receiver answers the ranges outside it as settled */
+    /** @param slice null to find all differences; otherwise the receiver reports the ranges outside it as settled */
     public Reconciliation(ItemSet own, boolean isReceiver, @Nullable Slice slice) {
         this.slice = slice;
         this.own = own;
@@ -54,9 +54,9 @@ public final class Reconciliation {
 
     /** Returns the first message, once it is known that the whole sets differ. */
     public List<Range> open() {
-        Answer answer = new Answer();
-        split(answer, 0, own.size(), SortKey.END, FIRST_RANGES);
-        return answer.ranges;
+        Response response = new Response();
+        split(response, 0, own.size(), SortKey.END, FIRST_RANGES);
+        return response.ranges;
     }
 
     /**
@@ -64,8 +64,8 @@ public final class Reconciliation {
      *
      * @throws IllegalArgumentException if the ranges break the protocol
      */
-    public List<Range> answer(List<Range> ranges) {
-        Answer answer = new Answer();
+    public List<Range> respondTo(List<Range> ranges) {
+        Response response = new Response();
         if (slice != null) {
             slice.startMessage();
         }
@@ -76,41 +76,41 @@ public final class Reconciliation {
                 throw new IllegalArgumentException("ranges that are not in order");
             }
             int to = own.indexOf(range.end());
-            if (SyncThreshold.RECONCILIATION_MESSAGE_ITEMS.isExceededBy(answer.size)
+            if (SyncThreshold.RECONCILIATION_MESSAGE_ITEMS.isExceededBy(response.size)
                     && !(range.summary() instanceof Range.Settled)) {
-                answer.add(SortKey.END, new Range.Sum(own.fingerprint(from, own.size())));
+                response.add(SortKey.END, new Range.Sum(own.fingerprint(from, own.size())));
                 break;
             }
-            answer(answer, range, start, from, to);
+            respondTo(response, range, start, from, to);
             start = range.end();
             from = to;
         }
-        return answer.isSettled() ? List.of() : answer.ranges;
+        return response.isSettled() ? List.of() : response.ranges;
     }
 
-    private void answer(Answer answer, Range range, SortKey start, int from, int to) {
+    private void respondTo(Response response, Range range, SortKey start, int from, int to) {
         SortKey end = range.end();
         switch (slice == null || slice.overlaps(start, end) ? range.summary() : Range.SETTLED) {
-            case Range.Settled settled -> answer.add(end, Range.SETTLED);
+            case Range.Settled settled -> response.add(end, Range.SETTLED);
             case Range.Sum(Fingerprint theirs) -> {
                 if (theirs.equals(own.fingerprint(from, to))) {
-                    answer.add(end, Range.SETTLED);
+                    response.add(end, Range.SETTLED);
                 } else if (theirs.count() == 0) {
-                    answerListing(answer, List.of(), start, end, from, to);
+                    respondToListing(response, List.of(), start, end, from, to);
                 } else if (slice != null) {
                     // A sum makes the sender split the range. To a list it would respond with up to a thousand items.
-                    answer.add(
+                    response.add(
                             end,
                             slice.tryAddRange(start, theirs.count())
                                     ? new Range.Sum(own.fingerprint(from, to).mismatching())
                                     : Range.SETTLED);
                 } else if (to - from < LEAF) {
-                    answer.add(end, new Range.Listing(own.items(from, to)));
+                    response.add(end, new Range.Listing(own.items(from, to)));
                 } else {
-                    split(answer, from, to, end, BRANCHES);
+                    split(response, from, to, end, BRANCHES);
                 }
             }
-            case Range.Listing(List<Item> theirs) -> answerListing(answer, theirs, start, end, from, to);
+            case Range.Listing(List<Item> theirs) -> respondToListing(response, theirs, start, end, from, to);
         }
     }
 
@@ -118,15 +118,15 @@ public final class Reconciliation {
      * Handles a range whose items at the remote peer are known. The receiver records the differences, and the sender
      * lists its own items.
      */
-    private void answerListing(Answer answer, List<Item> theirs, SortKey start, SortKey end, int from, int to) {
+    private void respondToListing(Response response, List<Item> theirs, SortKey start, SortKey end, int from, int to) {
         if (isReceiver) {
             compare(theirs, start, end, from, to);
-            answer.add(end, Range.SETTLED);
+            response.add(end, Range.SETTLED);
         } else if (SyncThreshold.RECONCILIATION_LISTED_ITEMS.isExceededBy(to - from)) {
-            split(answer, from, to, end, BRANCHES);
+            split(response, from, to, end, BRANCHES);
         } else {
             List<Item> mine = own.items(from, to);
-            answer.add(end, mine.equals(theirs) ? Range.SETTLED : new Range.Listing(mine));
+            response.add(end, mine.equals(theirs) ? Range.SETTLED : new Range.Listing(mine));
         }
     }
 
@@ -148,9 +148,9 @@ public final class Reconciliation {
     }
 
     /** Adds the fingerprints of about equal parts. A part that is small or cannot be split is listed instead. */
-    private void split(Answer answer, int from, int to, SortKey end, int parts) {
+    private void split(Response response, int from, int to, SortKey end, int parts) {
         if (boundary(from + Math.max(1, (to - from) / parts), to) >= to) {
-            answer.add(end, new Range.Listing(own.items(from, to)));
+            response.add(end, new Range.Listing(own.items(from, to)));
             return;
         }
         int begin = from;
@@ -160,7 +160,7 @@ public final class Reconciliation {
                     : Math.max(boundary(from + (int) ((long) (to - from) * part / parts), to), begin);
             if (next > begin) {
                 SortKey partEnd = next == to ? end : SortKey.between(own.key(next - 1), own.key(next));
-                answer.add(
+                response.add(
                         partEnd,
                         next - begin < LEAF / 2
                                 ? new Range.Listing(own.items(begin, next))
@@ -180,7 +180,7 @@ public final class Reconciliation {
     }
 
     /** The message under construction. */
-    private static final class Answer {
+    private static final class Response {
         final List<Range> ranges = new ArrayList<>();
         int size;
 

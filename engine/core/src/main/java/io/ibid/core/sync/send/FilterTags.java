@@ -1,7 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.auth.Rules;
-import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects changes of our filter toward the remote peer, that is, of our sync scopes, the peer's read rules and our
- * {@link Handover}. A <i>tag</i> is a number that stands for the filter of one collection. The peer stores the tags
+ * {@link RelayPolicy}. A <i>tag</i> is a number that stands for the filter of one collection. The peer stores the tags
  * with its resume token, because a token covers only the documents that passed the filter at that time. A tag cannot
  * show whether a filter became narrower or wider, so any change counts as wider. Loop only.
  */
@@ -55,7 +55,7 @@ final class FilterTags {
      * @return whether the collection is new, and the remote peer may read nothing of it
      */
     boolean include(String collection) {
-        long tag = access.handover(remote).tag(collection, access.readTag(remote, collection));
+        long tag = access.relayPolicy(remote).tag(collection, access.readTag(remote, collection));
         if (tag == UNRESTRICTED || readRules.put(collection, tag) != null) {
             return false;
         }

@@ -161,10 +161,10 @@ final class IndexedBackfill {
     /** Returns null if a statement fails, or if the shortlist would become too long. */
     private static @Nullable Set<DocumentKey> select(
             Published snapshot, String collection, List<SubscriptionQuery> queries, int listed) {
-        int room = SyncThreshold.SHORTLIST_DOCUMENTS.intValue() - listed;
+        int capacity = SyncThreshold.SHORTLIST_DOCUMENTS.intValue() - listed;
         Set<DocumentKey> selected = new TreeSet<>();
         for (SubscriptionQuery query : queries) {
-            List<DocumentId> ids = query.selectIds(snapshot.source(ReadSettings.SHOWN), room + 1);
+            List<DocumentId> ids = query.selectIds(snapshot.source(ReadSettings.SHOWN), capacity + 1);
             if (ids == null) {
                 return null;
             }
@@ -178,8 +178,8 @@ final class IndexedBackfill {
             if (queries.stream().anyMatch(query -> Selection.selects(query, tombstone))) {
                 selected.add(key);
             }
-            return selected.size() <= room;
+            return selected.size() <= capacity;
         });
-        return selected.size() <= room ? selected : null;
+        return selected.size() <= capacity ? selected : null;
     }
 }

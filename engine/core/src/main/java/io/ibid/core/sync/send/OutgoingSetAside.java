@@ -102,10 +102,10 @@ final class OutgoingSetAside {
 
     /** Returns whether the list may be incomplete, so that the resume token must be rejected. */
     boolean onResume() {
-        if (statedReport != 0 && statedReport != progress.setAside().heardReport()) {
+        if (statedReport != 0 && statedReport != progress.setAside().receivedReport()) {
             update(list().withUnlisted(progress.acknowledged()));
         }
-        progress.setSetAside(progress.setAside().withHeardReport(statedReport));
+        progress.setSetAside(progress.setAside().withReceivedReport(statedReport));
         isFindingUnlisted = list().hasUnlisted();
         return isFindingUnlisted;
     }
@@ -159,7 +159,7 @@ final class OutgoingSetAside {
         send(new Message.SetAside(
                 null, unlisted.stream().filter(ofOthers::contains).toList()));
         add(entries, refused.isTruncated());
-        progress.setSetAside(progress.setAside().withHeardReport(refused.report()));
+        progress.setSetAside(progress.setAside().withReceivedReport(refused.report()));
         listLosses(lost);
         host.misdated()
                 .onRefused(refused.documents().stream()

@@ -94,7 +94,8 @@ final class RetainedOffers {
     private enum Step {
         /** The step is not chosen yet. It depends on the remote peer's role, and on who may write the document. */
         START,
-        QUESTION,
+        /** A digest of this store's own events, which asks a server whether it has a copy that may not be sent. */
+        OWN_EVENTS_DIGEST,
         FIRST_DIGEST,
         COPY_IF_SELECTED,
         COPY,
@@ -238,10 +239,10 @@ final class RetainedOffers {
         private void ask(DocumentKey key, List<Copy> all) {
             List<Copy> present = all.stream().filter(this::isPresent).toList();
             if (!present.isEmpty()) {
-                send(key, Step.QUESTION, present);
+                send(key, Step.OWN_EVENTS_DIGEST, present);
             } else if (!SyncThreshold.SET_ASIDE_BYTES.isExceededBy(askedBytes + Refusals.listedBytes(key))) {
                 askedBytes += Refusals.listedBytes(key);
-                send(key, Step.QUESTION, all);
+                send(key, Step.OWN_EVENTS_DIGEST, all);
             } else if (askedBytes > 0) {
                 postponed.add(key);
             }
@@ -257,7 +258,7 @@ final class RetainedOffers {
             List<Copy> written = new ArrayList<>();
             for (Copy copy : copies) {
                 Record record = copy.record();
-                if (sent == Step.QUESTION
+                if (sent == Step.OWN_EVENTS_DIGEST
                         ? stream().writeDigest(record, own.versionToDeliver(record))
                         : stream().write(record, Known.NOTHING, sent != Step.COPY)) {
                     written.add(copy);
@@ -362,7 +363,7 @@ final class RetainedOffers {
     private Stream<DocumentKey> toRetry() {
         return refused.entrySet().stream()
                 .filter(each -> each.getValue().isOfOthers
-                        || (each.getValue().step == Step.QUESTION
+                        || (each.getValue().step == Step.OWN_EVENTS_DIGEST
                                 && !context.access().mayReceive(each.getKey())))
                 .map(Map.Entry::getKey);
     }

@@ -154,7 +154,7 @@ final class SendLanes {
      * Returns the live lane, and then the backfills that have sent least first. They share one pacing window, and a
      * large backfill must not starve the others.
      */
-    List<SendLane> inTurn() {
+    List<SendLane> inSendingOrder() {
         if (!hasBackfill()) {
             return all;
         }

@@ -246,14 +246,14 @@ final class SendPump {
         }
 
         List<SendLane> atHead = new ArrayList<>(1);
-        List<SendLane> inTurn = lanes.inTurn();
-        for (SendLane lane : inTurn) {
+        List<SendLane> inSendingOrder = lanes.inSendingOrder();
+        for (SendLane lane : inSendingOrder) {
             if (lane == lanes.live() && isBatching) {
                 continue;
             }
             if (lane.advance(snapshot)) {
                 atHead.add(lane);
-                if (lane != lanes.live() && lane != inTurn.getLast()) {
+                if (lane != lanes.live() && lane != inSendingOrder.getLast()) {
                     lane.stream().flush(snapshot); // before the next backfill takes all capacity
                 }
             } else if (!lane.isBlocked()) {
@@ -289,7 +289,7 @@ final class SendPump {
      * @param atHead the lanes that have reached the snapshot's commit in this step
      */
     private void closeUnitIfReady(Published snapshot, List<SendLane> atHead, boolean areRetainedOffered) {
-        if (unit.isAwaitingAnswer() || inquiry.isPending() || askAboutCandidates(atHead)) {
+        if (unit.isAwaitingResponse() || inquiry.isPending() || askAboutCandidates(atHead)) {
             return;
         }
         SendLane live = lanes.live();

@@ -214,7 +214,10 @@ final class SendReconciliation {
         offload(
                 run,
                 () -> Optional.ofNullable(selection.items(
-                        snapshot, context.key().hash(), key -> access.mayRead(remote, key), access.handover(remote))),
+                        snapshot,
+                        context.key().hash(),
+                        key -> access.mayRead(remote, key),
+                        access.relayPolicy(remote))),
                 snapshot::close,
                 ours -> ours.ifPresentOrElse(items -> compareFingerprints(run, items, theirs), () -> decline(run)));
     }
@@ -263,7 +266,7 @@ final class SendReconciliation {
         }
         List<Range> ours;
         try {
-            ours = ranges.answer(theirs);
+            ours = ranges.respondTo(theirs);
         } catch (IllegalArgumentException e) {
             throw new ProtocolException("RECON with " + e.getMessage());
         }

@@ -6,7 +6,7 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.memory.MemoryUse;
-import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.decision.WriteRightsHistory;
@@ -132,23 +132,23 @@ final class SendStream {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
         if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
-            handOver(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
+            appendWithSignature(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT reports that it is withheld, and its ACK clears it
         }
     }
 
-    private void handOver(Record record, Known base, boolean isDigest) {
-        Handover handover = context.access().handover(context.remote());
-        if (handover.isSentAsUsual(record.key())) {
+    private void appendWithSignature(Record record, Known base, boolean isDigest) {
+        RelayPolicy relay = context.access().relayPolicy(context.remote());
+        if (relay.isSentAsUsual(record.key())) {
             write(record, base, isDigest);
             return;
         }
-        Handover.Offer offer;
+        RelayPolicy.Offer offer;
         try (Published snapshot = context.published()) {
-            offer = handover.offer(snapshot, record);
+            offer = relay.offer(snapshot, record);
             if (offer.sendsStored()
-                    && handover.isForbidden(record.key())
+                    && relay.isForbidden(record.key())
                     && OwnChanges.areOfEarlierUsers(snapshot.image(), record)) {
                 // A refused document does not stay set aside in this case, so only the tag makes a wider login send it.
                 context.tags().include(record.key().collection());
@@ -162,8 +162,8 @@ final class SendStream {
                     offer.signature());
         }
         if (offer.sendsStored()) {
-            write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : Handover.UNSIGNED);
-            if (record.isTombstone() && handover.isForbidden(record.key())) {
+            write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : RelayPolicy.UNSIGNED);
+            if (record.isTombstone() && relay.isForbidden(record.key())) {
                 onForbiddenDeletion(record);
             }
         } else if (offer.signedForm() == null) {
@@ -231,12 +231,12 @@ final class SendStream {
      * returns false.
      */
     boolean write(Record record, Known base, boolean isDigest) {
-        return write(record, base, isDigest, Handover.UNSIGNED);
+        return write(record, base, isDigest, RelayPolicy.UNSIGNED);
     }
 
     /** Like {@link #write}, for a digest of some of the document's events. */
     boolean writeDigest(Record record, VersionVector events) {
-        return writeDelta(record, Delta.digest(events), true, Handover.UNSIGNED);
+        return writeDelta(record, Delta.digest(events), true, RelayPolicy.UNSIGNED);
     }
 
     private boolean write(Record record, Known base, boolean isDigest, byte[] signature) {

@@ -14,10 +14,10 @@ import java.util.TreeMap;
  * unanswered. Loop only.
  *
  * <pre>
- *          CUT                     NEED
- * OPEN  -------->  AWAITING_ANSWER  ------->  RESENDING
- *       &lt;--------                   &lt;-------
- *          ACK                     CUT
+ *          CUT                       NEED
+ * OPEN  -------->  AWAITING_RESPONSE  ------->  RESENDING
+ *       &lt;--------                     &lt;-------
+ *          ACK                       CUT
  * </pre>
  */
 final class SendUnit {
@@ -32,15 +32,15 @@ final class SendUnit {
         /** Every CUT was acknowledged. */
         OPEN,
         /** A CUT awaits its response. CHUNKs that are sent now belong to the next unit. */
-        AWAITING_ANSWER,
+        AWAITING_RESPONSE,
         /** The remote peer has answered with NEED and applied nothing. The next CUT closes the same unit again. */
         RESENDING;
 
         @Override
         public boolean canBecome(Phase next) {
             return switch (this) {
-                case OPEN, RESENDING -> next == AWAITING_ANSWER;
-                case AWAITING_ANSWER -> next == OPEN || next == RESENDING;
+                case OPEN, RESENDING -> next == AWAITING_RESPONSE;
+                case AWAITING_RESPONSE -> next == OPEN || next == RESENDING;
             };
         }
 
@@ -116,7 +116,7 @@ final class SendUnit {
         if (cut.commit() < lastCut || cut.sequence() < lastCutSequence) {
             throw new AssertionError("a CUT cannot go back to commit " + cut.commit() + ": " + this);
         }
-        phase = phase.transitionTo(Phase.AWAITING_ANSWER, this);
+        phase = phase.transitionTo(Phase.AWAITING_RESPONSE, this);
         lastCut = cut.commit();
         lastCutAtMs = nowMs;
         lastCutSequence = cut.sequence();
@@ -168,15 +168,15 @@ final class SendUnit {
     }
 
     private void requireUnansweredCut(Message answer) {
-        if (phase != Phase.AWAITING_ANSWER) {
+        if (phase != Phase.AWAITING_RESPONSE) {
             throw new ProtocolException(answer.label() + " without an unanswered CUT");
         }
     }
 
     // ---- state
 
-    boolean isAwaitingAnswer() {
-        return phase == Phase.AWAITING_ANSWER;
+    boolean isAwaitingResponse() {
+        return phase == Phase.AWAITING_RESPONSE;
     }
 
     /** Returns whether a CUT has closed a unit that is not acknowledged yet. */
@@ -222,7 +222,7 @@ final class SendUnit {
 
     /** Returns how much longer the live lane batches changes; 0 or less if it may send now. */
     long batchDelayMs(long windowMs, long nowMs) {
-        return isAwaitingAnswer() ? lastCutAtMs + windowMs - nowMs : 0;
+        return isAwaitingResponse() ? lastCutAtMs + windowMs - nowMs : 0;
     }
 
     /**

@@ -531,7 +531,7 @@ public final class Sender {
 
     /** Returns whether nothing is left to send, and the last unit is acknowledged. */
     public boolean hasDeliveredAll() {
-        return phase == Phase.STREAMING && pump.isCaughtUp() && !unit.isAwaitingAnswer();
+        return phase == Phase.STREAMING && pump.isCaughtUp() && !unit.isAwaitingResponse();
     }
 
     /** Returns whether all subscriptions are complete and nothing is left to send. */
@@ -580,9 +580,9 @@ public final class Sender {
 
     /** Called every few seconds. Returns whether it has sent a CUT, which the remote peer must answer. */
     public boolean onTick() {
-        boolean wasAnswered = !unit.isAwaitingAnswer();
+        boolean wasAnswered = !unit.isAwaitingResponse();
         pump.sendDeferredHeartbeat();
-        return wasAnswered && unit.isAwaitingAnswer();
+        return wasAnswered && unit.isAwaitingResponse();
     }
 
     /**
@@ -770,7 +770,7 @@ public final class Sender {
     public List<DocumentKey> unsigned() {
         try (Published now = host.published()) {
             return host.access()
-                    .handover(remote)
+                    .relayPolicy(remote)
                     .stillWithheld(now, context.statistics().unsigned());
         }
     }

@@ -128,7 +128,7 @@ final class Keepalive {
      * Returns whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the
      * stretch, and receives nothing else.
      */
-    boolean owesPing(long nowMs) {
+    boolean isPingDue(long nowMs) {
         return factor > 1 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(nowMs - lastSentMs));
     }
 

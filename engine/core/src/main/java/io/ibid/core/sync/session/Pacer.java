@@ -123,11 +123,11 @@ final class Pacer {
     }
 
     private int allowanceWithin(long limitBytes) {
-        long room = limitBytes - (sentBytes - arrivedBytes);
-        if (phase == Phase.DRAINING || phase == Phase.MEASURING || room <= 0) {
+        long capacity = limitBytes - (sentBytes - arrivedBytes);
+        if (phase == Phase.DRAINING || phase == Phase.MEASURING || capacity <= 0) {
             return 0;
         }
-        long piece = phase == Phase.STARTING ? room : Math.min(room, windowBytes / PROBES_PER_WINDOW);
+        long piece = phase == Phase.STARTING ? capacity : Math.min(capacity, windowBytes / PROBES_PER_WINDOW);
         return Math.clamp(piece, MIN_PIECE_BYTES, Integer.MAX_VALUE);
     }
 

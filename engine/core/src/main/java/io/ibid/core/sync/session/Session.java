@@ -218,7 +218,7 @@ public final class Session implements Link.Handler, SessionContext {
             if (in.isInBackground() != wasInBackground && keepalive.isIdle()) {
                 noteTraffic(false);
             }
-            if (out.size() == 0 && keepalive.owesPing(nowMs())) {
+            if (out.size() == 0 && keepalive.isPingDue(nowMs())) {
                 send(new Message.Ping(false, nowMs()));
             }
         });

@@ -27,13 +27,13 @@ import org.slf4j.Logger;
  *
  * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
  * @param incoming documents of the remote peer that we have refused or that it cannot send
- * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
+ * @param receivedReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
  * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds the timestamps that it can
  *     have accepted; 0 if unknown
  * @param wasUnreported whether refusals went unreported in the last session, because one side ran release 0.1.0
  */
 public record SetAside(
-        SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs, boolean wasUnreported) {
+        SetAsideList outgoing, SetAsideList incoming, long receivedReport, long clockMs, boolean wasUnreported) {
     public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0, 0, false);
 
     private static final Logger log = Logs.of(SetAside.class);
@@ -44,23 +44,23 @@ public record SetAside(
     private static final int LAYOUT = 0;
 
     public SetAside withOutgoing(SetAsideList list) {
-        return new SetAside(list, incoming, heardReport, clockMs, wasUnreported);
+        return new SetAside(list, incoming, receivedReport, clockMs, wasUnreported);
     }
 
     public SetAside withIncoming(SetAsideList list) {
-        return new SetAside(outgoing, list, heardReport, clockMs, wasUnreported);
+        return new SetAside(outgoing, list, receivedReport, clockMs, wasUnreported);
     }
 
-    public SetAside withHeardReport(long report) {
+    public SetAside withReceivedReport(long report) {
         return new SetAside(outgoing, incoming, report, clockMs, wasUnreported);
     }
 
     public SetAside withUnreported(boolean isUnreported) {
-        return new SetAside(outgoing, incoming, heardReport, clockMs, isUnreported);
+        return new SetAside(outgoing, incoming, receivedReport, clockMs, isUnreported);
     }
 
     public SetAside withClock(long shownMs) {
-        return new SetAside(outgoing, incoming, heardReport, Math.max(clockMs, shownMs), wasUnreported);
+        return new SetAside(outgoing, incoming, receivedReport, Math.max(clockMs, shownMs), wasUnreported);
     }
 
     /**
@@ -85,7 +85,7 @@ public record SetAside(
             }
         }
         return new SetAside(
-                outgoing.without(evicted), incoming.without(arrived).with(due), heardReport, clockMs, wasUnreported);
+                outgoing.without(evicted), incoming.without(arrived).with(due), receivedReport, clockMs, wasUnreported);
     }
 
     /** Looks the listed documents up, which is less work than reading all that a large commit has touched. */
@@ -102,7 +102,7 @@ public record SetAside(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(16).u8(LAYOUT).varint(heardReport);
+        ByteWriter out = new ByteWriter(16).u8(LAYOUT).varint(receivedReport);
         outgoing.write(out);
         incoming.write(out);
         return out.varint(clockMs).u8(wasUnreported ? 1 : 0).toByteArray();
@@ -144,9 +144,9 @@ public record SetAside(
             return new SetAside(SetAsideList.EMPTY.with(oversized), SetAsideList.EMPTY, 0, row.lastMetMs(), true);
         }
         in.u8();
-        long heardReport = in.varint();
-        SetAside decoded =
-                new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport, in.varint(), in.varint(1) == 1);
+        long receivedReport = in.varint();
+        SetAside decoded = new SetAside(
+                SetAsideList.read(in), SetAsideList.read(in), receivedReport, in.varint(), in.varint(1) == 1);
         in.expectEnd();
         return decoded;
     }

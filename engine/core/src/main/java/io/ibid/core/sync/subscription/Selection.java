@@ -4,7 +4,7 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.RecordScan;
@@ -56,7 +56,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
 
     /** Scans for the items of a reconciliation. Returns null if there are too many. */
     public ItemSet.@Nullable Builder items(
-            Published published, ItemHash hash, Predicate<DocumentKey> passes, Handover handover) {
+            Published published, ItemHash hash, Predicate<DocumentKey> passes, RelayPolicy relay) {
         ItemSet.Builder items = new ItemSet.Builder();
         for (String collection : collections) {
             try (RecordScan scan = published.records(collection)) {
@@ -65,7 +65,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
                         if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
                             return null;
                         }
-                        items.add(hash.item(record.key(), handover.compared(published, record)));
+                        items.add(hash.item(record.key(), relay.compared(published, record)));
                     }
                 }
             }

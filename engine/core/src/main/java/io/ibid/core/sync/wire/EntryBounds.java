@@ -28,12 +28,12 @@ public final class EntryBounds {
      * Returns why the delta cannot be sent; null when it can.
      *
      * @param recordBytes the size of the stored record that the delta comes from
-     * @param takesLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
+     * @param acceptsLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
      * @param signatureBytes 0 for an entry without a signature
      */
     public static @Nullable SetAsideReason violation(
-            DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors, int signatureBytes) {
-        if (!takesLargeVectors && hasLargeVector(delta)) {
+            DocumentKey key, Delta delta, int recordBytes, boolean acceptsLargeVectors, int signatureBytes) {
+        if (!acceptsLargeVectors && hasLargeVector(delta)) {
             return SetAsideReason.BOUNDS;
         }
         return isTooLarge(key, delta, recordBytes, signatureBytes) ? SetAsideReason.TOO_LARGE : null;

@@ -162,8 +162,8 @@ public sealed interface Message {
                 int chain,
                 List<Long> queries,
                 SortedMap<String, Long> tags,
-                List<DocumentKey> forgotten) {
-            this(storeId, commit, chain, queries, tags, forgotten, List.of());
+                List<DocumentKey> evicted) {
+            this(storeId, commit, chain, queries, tags, evicted, List.of());
         }
     }
 

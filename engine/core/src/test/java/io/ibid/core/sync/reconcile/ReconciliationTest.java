@@ -36,7 +36,7 @@ class ReconciliationTest {
                 bytes += frame.length;
                 List<Range> heard = RangeCodec.read(new ByteReader(frame, 0, frame.length), MAX);
                 assertThat(heard).isEqualTo(said);
-                said = (receiverSpeaks ? mine : theirs).answer(heard);
+                said = (receiverSpeaks ? mine : theirs).respondTo(heard);
                 assertThat(messages).isLessThan(200);
             }
         }
@@ -159,7 +159,7 @@ class ReconciliationTest {
             }
             try {
                 List<Range> ranges = RangeCodec.read(new ByteReader(bytes, 0, bytes.length), MAX);
-                new Reconciliation(own, true).answer(ranges);
+                new Reconciliation(own, true).respondTo(ranges);
                 read++;
             } catch (MalformedException | IllegalArgumentException expected) {
                 assertThat(expected.getMessage()).isNotEmpty();
@@ -167,7 +167,7 @@ class ReconciliationTest {
         }
         assertThat(read).isBetween(1, 19_999);
         List<Range> backwards = List.of(new Range(SortKey.END, Range.SETTLED), new Range(SortKey.START, Range.SETTLED));
-        assertThatThrownBy(() -> new Reconciliation(own, true).answer(backwards))
+        assertThatThrownBy(() -> new Reconciliation(own, true).respondTo(backwards))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -33,7 +33,7 @@ class SendPhasesTest {
         cut(7, 0);
         assertThatThrownBy(() -> cut(8, 0))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("unit=AWAITING_ANSWER cut=7 acked=0 head=7");
+                .hasMessageContaining("unit=AWAITING_RESPONSE cut=7 acked=0 head=7");
 
         unit.on(new Message.Ack(7));
         assertThatThrownBy(() -> cut(6, 0)).isInstanceOf(AssertionError.class);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the certificate authorities of this peer's login
  * @param signer null unless this peer is a server
  */
-public record Handover(
+public record RelayPolicy(
         Rules own,
         Rules remote,
         boolean remoteIsServer,
