@@ -10,8 +10,10 @@ import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.sync.progress.StoreIdRenewal;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,5 +111,39 @@ final class Admission {
                 FaultCode.COPY,
                 "two peers run with the same device key " + self + "; delete ditto_auth in the copied folder");
         storeIdRenewal.request("another process runs with its device key");
+    }
+
+    /**
+     * How long a peer that broke the protocol is rejected. The penalty doubles with each violation, and resets after
+     * {@link SyncThreshold#PENALTY_MEMORY_MS} without one. Loop only.
+     */
+    static final class ViolationBackoff {
+        private static final long FIRST_PENALTY_MS = 1_000;
+
+        private final TreeMap<PeerKey, Penalty> byPeer = new TreeMap<>();
+
+        private record Penalty(long lengthMs, long untilMs, String cause) {}
+
+        void add(PeerKey peer, String cause, long nowMs) {
+            byPeer.values()
+                    .removeIf(penalty -> SyncThreshold.PENALTY_MEMORY_MS.isExceededBy(nowMs - penalty.untilMs()));
+            Penalty last = byPeer.get(peer);
+            long lengthMs = last == null ? FIRST_PENALTY_MS : SyncThreshold.PENALTY_MS.cap(2 * last.lengthMs());
+            if (last != null || !SyncThreshold.PENALIZED_PEERS.isReachedBy(byPeer.size())) {
+                byPeer.put(peer, new Penalty(lengthMs, nowMs + lengthMs, cause));
+            }
+        }
+
+        /** Returns 0 if the peer may connect. */
+        long remainingMs(PeerKey peer, long nowMs) {
+            Penalty penalty = byPeer.get(peer);
+            return penalty == null ? 0 : Math.max(0, penalty.untilMs() - nowMs);
+        }
+
+        /** Returns the peer's last violation, or an empty string. */
+        String cause(PeerKey peer) {
+            Penalty penalty = byPeer.get(peer);
+            return penalty == null ? "" : penalty.cause();
+        }
     }
 }

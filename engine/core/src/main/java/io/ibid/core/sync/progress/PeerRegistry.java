@@ -18,6 +18,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.setaside.SetAside;
 import io.ibid.core.sync.setaside.SetAsideIndex;
 import io.ibid.core.sync.setaside.SetAsideList;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
@@ -397,5 +398,33 @@ public final class PeerRegistry {
 
     TokenCache tokens() {
         return tokens;
+    }
+
+    /**
+     * Decides which tombstones may be purged without a remote peer missing the deletion. A store with a server keeps a
+     * tombstone until a server has it, and every store keeps it until its open sessions have delivered it. Any thread.
+     *
+     * @param delivered the commit up to which all sessions had delivered everything when this was created
+     * @param serverHas the commit up to which a server had everything then, or {@link #NO_SERVER}
+     */
+    private record PurgeHorizon(
+            long delivered,
+            long serverHas,
+            List<SetAsideList> refusedByServers,
+            SetAsideIndex setAside,
+            SyncScopes scopes)
+            implements Reaper.Guard {
+        /** In place of a server's commit: this store has never connected to a server. */
+        static final long NO_SERVER = Long.MAX_VALUE;
+
+        @Override
+        public boolean mayPurge(DocumentKey key, long commit) {
+            boolean goesToServers = scopes.of(key.collection()).admits(true) || Ablation.ANCHORACK.isOn();
+            boolean awaitsServer = serverHas != NO_SERVER && !(goesToServers && serverHas >= commit);
+            return delivered >= commit
+                    && !setAside.isRefusedForClock(key)
+                    && refusedByServers.stream().noneMatch(list -> list.contains(key))
+                    && (!awaitsServer || Ablation.NOANCHOR.isOn());
+        }
     }
 }

@@ -225,4 +225,60 @@ final class Keepalive {
     private long toStandard(long ms) {
         return ms * 100 / link.profile().keepalivePercent();
     }
+
+    /**
+     * The probes of an idle link while one of its peers runs in the background profile. They follow a tick that all
+     * links of a peer share. The link is dead only when a probe goes unanswered, so the peers need not agree on any
+     * time. Loop only.
+     */
+    private static final class IdleProbes {
+
+        private static final long NONE = Long.MIN_VALUE;
+
+        private final long intervalMs;
+        private final long timeoutMs;
+
+        private long nextTickMs;
+
+        /** When the unanswered probe was sent. */
+        private long probedAtMs = NONE;
+
+        /**
+         * Takes the keepalive interval and timeout of a link in use. The response to a probe must arrive within their
+         * difference.
+         */
+        IdleProbes(long nowMs, long intervalMs, long timeoutMs) {
+            this.intervalMs = intervalMs;
+            this.timeoutMs = timeoutMs;
+            this.nextTickMs = tickAfter(nowMs);
+        }
+
+        private static long tickAfter(long nowMs) {
+            long tickMs = SyncThreshold.BACKGROUND_TICK_MS.value();
+            return nowMs - Math.floorMod(nowMs, tickMs) + tickMs;
+        }
+
+        void onFrameReceived() {
+            probedAtMs = NONE;
+        }
+
+        /**
+         * @param leads whether this peer probes at each tick; the other peer probes only when it has missed that probe
+         */
+        Verdict check(long nowMs, long silentMs, boolean leads) {
+            long responseMs = timeoutMs - intervalMs;
+            if (probedAtMs != NONE) {
+                long leftMs = probedAtMs + responseMs - nowMs;
+                return leftMs > 0 ? new Alive(false, leftMs) : Dead.after(silentMs);
+            }
+            if (SyncThreshold.BACKGROUND_TICK_MS.observe(nowMs >= nextTickMs)) {
+                nextTickMs = tickAfter(nowMs);
+                if (silentMs >= (leads ? intervalMs : SyncThreshold.BACKGROUND_TICK_MS.value() + timeoutMs)) {
+                    probedAtMs = nowMs;
+                    return new Alive(true, responseMs);
+                }
+            }
+            return new Alive(false, nextTickMs - nowMs);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.sync.status;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
@@ -11,14 +12,17 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Recipient;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -328,6 +332,45 @@ public final class SyncStatus {
     private List<Value.Struct> unsyncedEvictionRows() {
         try (Published now = host.published()) {
             return undelivered.hiddenByCollection(now);
+        }
+    }
+
+    /** One peer's permissions and subscriptions, for {@code system:peer_access}. Immutable. */
+    private record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQuery> subscriptions) {
+
+        /** Returns the remote peer of an open session. */
+        static PeerAccess of(Session session) {
+            RemotePeer remote = Objects.requireNonNull(session.remote());
+            return new PeerAccess(
+                    remote.peerKey(), false, remote.grant(), session.sender().queries());
+        }
+
+        Value.Struct row() {
+            return Value.Struct.builder()
+                    .put("_id", Value.of(key.toString()))
+                    .put("is_local", Value.of(isLocal))
+                    .put("user_id", grant.userId().isEmpty() ? Value.NULL : Value.of(grant.userId()))
+                    .put("expires_at", expiry())
+                    .put("permissions", grant.permissions().toValue())
+                    .put(
+                            "subscriptions",
+                            new Value.Array(subscriptions.stream()
+                                    .map(PeerAccess::describe)
+                                    .toList()))
+                    .build();
+        }
+
+        private Value expiry() {
+            return grant.expiresAtMs() == Grant.NEVER
+                    ? Value.NULL
+                    : Value.of(Instant.ofEpochMilli(grant.expiresAtMs()).toString());
+        }
+
+        private static Value describe(SubscriptionQuery query) {
+            return Value.Struct.builder()
+                    .put("query", Value.of(query.canonicalText()))
+                    .put("args", query.arguments())
+                    .build();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.sync.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.sync.connection.Admission.ViolationBackoff;
 import org.junit.jupiter.api.Test;
 
 class ViolationBackoffTest {
