@@ -98,7 +98,7 @@ class DifferTest {
         assertThat(updates).isGreaterThan(ROUNDS / 2);
     }
 
-    /** What a list on a screen does with a difference; only inserted and updated rows are taken out of the new list. */
+    /** Applies a difference as a list on a screen does: only inserted and updated rows are taken from the new list. */
     private static List<ResultRow> apply(Difference difference, List<ResultRow> old, List<ResultRow> rows) {
         List<ResultRow> list = new ArrayList<>(old);
         List<Integer> leaving = new ArrayList<>(difference.deletions());
@@ -137,7 +137,7 @@ class DifferTest {
         return rows;
     }
 
-    /** A few changes, and most rows the same objects as before. */
+    /** Returns the list with a few changes. Most rows are the same objects as before. */
     private static List<ResultRow> changed(List<ResultRow> old, Random random) {
         List<ResultRow> rows = new ArrayList<>(old);
         for (int i = random.nextInt(3); i > 0 && !rows.isEmpty(); i--) {

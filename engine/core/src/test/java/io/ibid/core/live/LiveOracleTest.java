@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Observers against running their queries: what is delivered is what the query answers at that commit, whole commits
- * only and in order, and when everything has settled each observer has been told the newest state.
+ * Compares observers with running their queries. Each delivery must equal the query's result at that commit, cover
+ * whole commits, and come in order. When all work is done, each observer must have received the newest result.
  */
 public class LiveOracleTest {
     private static final int RUNS = Boolean.getBoolean("ibid.long") ? 40_000 : 200;
@@ -38,7 +38,7 @@ public class LiveOracleTest {
             "[1,2]",
             "{\"b\":1}");
 
-    /** Small thresholds and at times a small heap, so that everything happens that is rare in practice. */
+    /** Uses small thresholds, and sometimes a small heap, so that the rare paths run. */
     @Test
     @Tag("slow")
     void an_observer_has_what_its_query_answers() {
@@ -64,7 +64,7 @@ public class LiveOracleTest {
     private static List<LiveRun.Watcher> run(long seed) {
         Random random = new Random(seed);
         MemoryAccount memory = memory(random.nextInt(4) == 0 ? 1 << 20 : 1 << 30);
-        // Leaves a small heap room for one sort and a few results.
+        // Leaves a small heap only enough memory for one sort and a few results.
         long taken = random.nextInt(60_000);
         memory.reserve(taken);
         try (LiveRun live = new LiveRun(seed, memory)) {

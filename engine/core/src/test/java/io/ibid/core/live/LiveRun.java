@@ -33,12 +33,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory with live queries over it. What happens beside the loop, and when the loop gets to its next task,
- * is decided by a seed, so that loads, slices of large commits, commits and deliveries come in every order. All
- * snapshots are kept to compare with.
+ * A store in memory with live queries. A seed decides when offloaded work and the loop's next task run, so that loads,
+ * slices of large commits, commits and deliveries occur in every order. All snapshots are kept for comparison.
  */
 final class LiveRun implements AutoCloseable {
-    /** What a query answers that fails. */
+    /** The result of a query that fails. */
     static final List<String> FAILED = List.of("failed");
 
     final Random random;
@@ -50,7 +49,7 @@ final class LiveRun implements AutoCloseable {
     private final List<Runnable> beside = new ArrayList<>();
     private final List<Runnable> timed = new ArrayList<>();
     private final TreeMap<Long, Published> history = new TreeMap<>();
-    /** How often the store was asked for a snapshot: once a load. */
+    /** The number of snapshots acquired, which is one for each load. */
     int loads;
 
     LiveRun(long seed, MemoryAccount memory) {
@@ -117,7 +116,7 @@ final class LiveRun implements AutoCloseable {
         });
     }
 
-    /** Writes one transaction, publishes it and tells the live queries. */
+    /** Writes one transaction, publishes it and notifies the live queries. */
     void commit(Consumer<Transaction> statements) {
         Transaction transaction = store.head().transaction(WriteSettings.STANDARD);
         statements.accept(transaction);
@@ -179,7 +178,7 @@ final class LiveRun implements AutoCloseable {
         }
     }
 
-    /** What the query answers now. */
+    /** Returns the query's current result. */
     List<String> now(LiveSelect select) {
         return rows(select, history.lastEntry().getValue());
     }
@@ -192,7 +191,7 @@ final class LiveRun implements AutoCloseable {
         return lines;
     }
 
-    /** Does one thing that is waiting to be done; the loop's tasks in their order. False: nothing waits. */
+    /** Runs one pending task, keeping the loop's tasks in order. Returns false if none is pending. */
     boolean step() {
         List<List<Runnable>> queues = new ArrayList<>();
         for (List<Runnable> queue : List.of(loop, beside)) {
@@ -220,7 +219,7 @@ final class LiveRun implements AutoCloseable {
         }
     }
 
-    /** Lets the timers fire that wait. */
+    /** Fires the pending timers. */
     void passTime() {
         List<Runnable> due = List.copyOf(timed);
         timed.clear();
@@ -243,7 +242,7 @@ final class LiveRun implements AutoCloseable {
     final class Watcher implements LiveQuery.Listener {
         final LiveSelect select;
         final List<Runnable> tasks = new ArrayList<>();
-        /** Whether the next result has to be asked for with {@link #askForNext}. */
+        /** Whether the next result must be requested with {@link #askForNext}. */
         boolean manual;
 
         private @Nullable LiveQuery query;

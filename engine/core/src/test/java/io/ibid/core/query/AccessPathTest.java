@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which way to its rows a statement takes. Each line has a statement and the operators of its plan. */
+/** Tests the choice of access paths. Each line has a statement and the operators of its plan. */
 class AccessPathTest {
     private final Dql dql = new Dql();
 
@@ -36,7 +36,7 @@ class AccessPathTest {
         Table.check(table, this::plan);
     }
 
-    /** The operators, an index scan with its spans: {@code color("red".."red")}. */
+    /** Returns the plan's operators, and an index scan with its spans: {@code color("red".."red")}. */
     private String plan(String statement) {
         return operators(PlanJson.children(dql, statement));
     }
@@ -65,7 +65,7 @@ class AccessPathTest {
         return reverse(desc) + covering + text(desc.get("index")) + spans(desc);
     }
 
-    /** A part of a scan, or one backwards: {@code reverse scan ("1"..)}. */
+    /** Formats a partial or reverse scan: {@code reverse scan ("1"..)}. */
     private static String scan(Value.Struct operator) {
         Value.Struct descriptor = (Value.Struct) operator.get("descriptor");
         return reverse(descriptor) + "scan" + (descriptor.get("spans") instanceof Value.Array ? spans(descriptor) : "");

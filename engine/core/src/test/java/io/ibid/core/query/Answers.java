@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * All right answers to a SELECT: its rows before LIMIT and OFFSET, sorted, each with the values it was sorted by. Rows
- * whose values are equal may come in any order.
+ * All correct results of a SELECT: its rows before LIMIT and OFFSET, sorted, each with its sort keys. Rows with equal
+ * keys may come in any order.
  */
 record Answers(List<Row> rows, int from, int to) {
     private static final double ROUNDING = 1e-9;
 
-    /** Tells 1 and 1.0 apart, which the order of values does not. */
+    /** Distinguishes 1 from 1.0, which the order of values does not. */
     static final Comparator<Value> EXACT = ValueOrder.TOTAL.thenComparing(Value::toString);
 
     record Row(Value.Struct answer, List<Value> order) {
@@ -28,12 +28,12 @@ record Answers(List<Row> rows, int from, int to) {
         }
     }
 
-    /** The answer of an engine that breaks ties like the reference. */
+    /** Returns the result of an engine that breaks ties like the reference. */
     List<Value.Struct> first() {
         return rows.subList(from, to).stream().map(Row::answer).toList();
     }
 
-    /** Whether the rows are one of the right answers. */
+    /** Returns whether the rows are one of the correct results. */
     boolean allow(List<Value.Struct> actual) {
         if (actual.size() != to - from) {
             return false;

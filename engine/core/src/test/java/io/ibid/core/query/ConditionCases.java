@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Random conditions, orders and bounds over the collection {@code c}, such as indexes can serve and others; and the
- * indexes.
+ * Generates indexes on the collection {@code c}, and conditions, orders and bounds that the indexes may or may not
+ * serve.
  */
 class ConditionCases extends ExpressionCases {
-    /** Paths that indexes are over; some more often. */
+    /** The indexed paths. A repeated path is drawn more often. */
     static final List<String> PATHS =
             List.of("a", "a", "a", "b", "b", "n", "n", "color", "s", "a.b", "_id", "_id.x", "_id.y", "b.a.c", "o.n");
 
-    /** What {@link #listedInOrder} compares with lists, and what it orders by. */
+    /** The fields that {@link #listedInOrder} compares with lists, and orders by. */
     static final List<String> LISTED = List.of("a", "b", "n");
 
     static final List<String> ORDERED = List.of("a", "b", "n", "color");
@@ -73,7 +73,7 @@ class ConditionCases extends ExpressionCases {
             "(:list)",
             ":ids");
 
-    /** The paths that the condition is about: an order by them is worth more. */
+    /** The paths that the condition tests. Ordering by them makes a more useful case. */
     private final List<String> tested = new ArrayList<>();
 
     ConditionCases(long seed) {
@@ -118,7 +118,7 @@ class ConditionCases extends ExpressionCases {
         };
     }
 
-    /** A condition on one field, such as an index can serve. */
+    /** Returns a condition on one field, which an index can serve. */
     private String test() {
         String path = pick(PATHS);
         tested.add(path);
@@ -160,7 +160,10 @@ class ConditionCases extends ExpressionCases {
         return join(keyword("ORDER BY"), String.join(",", keys));
     }
 
-    /** Several values of one key in the order of another, which an index over both has when its spans are merged. */
+    /**
+     * Selects several values of one key in the order of another. An index on both provides that order by merging its
+     * spans.
+     */
     final String listedInOrder() {
         String listed = pick(LISTED);
         String key = pick(ORDERED);

@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what generated statements consist of and what their plans do. What there is to count is read off the records
- * of the tree and of the plan: each record, each constant of an enumeration, both values of a boolean, each optional
- * part with and without it. So what is added to the language is missed here as soon as it is written.
+ * Counts the constructs in generated statements and their plans. The constructs are derived from the records of the
+ * syntax tree and the plan: each record, each enum constant, both values of a boolean, and each optional part present
+ * and absent. So a construct that is added to the language is reported as uncovered at once.
  */
 final class Coverage {
     private static final List<Class<?>> HOSTS =
@@ -52,7 +52,7 @@ final class Coverage {
         }
     }
 
-    /** @param names of its values, when they are few */
+    /** @param names the names of its values, if there are only a few */
     private record Part(
             Method accessor, String name, String absent, String present, boolean nullable, Map<Object, String> names) {
         static Part of(String kind, RecordComponent component) {
@@ -94,9 +94,9 @@ final class Coverage {
                 .isEmpty();
     }
 
-    // ---- what there is
+    // ---- possible constructs
 
-    /** Everything that a thing of this type can consist of. */
+    /** Returns all constructs that an object of this type can contain. */
     static SortedSet<String> possible(Class<?> type) {
         SortedSet<String> names = new TreeSet<>();
         collect(type, names, new TreeSet<>());
@@ -139,7 +139,7 @@ final class Coverage {
         }
     }
 
-    // ---- what is met
+    // ---- observed constructs
 
     void add(Object thing) {
         if (thing instanceof Collection<?> things) {

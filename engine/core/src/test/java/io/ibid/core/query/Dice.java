@@ -5,10 +5,11 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * Random choices, and the odd layout that statements are written with. What has no node in the tree is noted by name.
+ * Makes random choices, and gives statements an irregular layout. Records by name the spellings that have no node in
+ * the syntax tree.
  */
 class Dice {
-    /** Stands between two tokens until the statement is laid out. */
+    /** Separates two tokens until the statement is laid out. */
     static final String GAP = "\u0001";
 
     final Random random;
@@ -36,7 +37,7 @@ class Dice {
         return things.get(random.nextInt(things.size()));
     }
 
-    /** Notes a way of writing that the parser's tree does not keep. */
+    /** Records a spelling that the syntax tree does not keep. */
     final String spelled(String name, String text) {
         spellings.add(name);
         return text;

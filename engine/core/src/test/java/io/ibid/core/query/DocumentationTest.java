@@ -30,7 +30,7 @@ class DocumentationTest {
                 .containsAll(Functions.functions().stream().map(Function::name).toList());
     }
 
-    /** What stands between backticks. */
+    /** Returns the text between backticks. */
     private static String code(String cell) {
         return cell.strip().replaceFirst("^`+ ?", "").replaceFirst(" ?`+$", "").replace("\\|", "|");
     }

@@ -15,7 +15,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** Runs statements in tests and says what they answer as JSON lines. */
+/** Runs statements in tests, and returns their results as JSON lines. */
 public final class Dql {
     final MapStore store = new MapStore();
     private StatementOptions options = StatementOptions.FLEXIBLE;
@@ -31,7 +31,7 @@ public final class Dql {
         return this;
     }
 
-    /** The rows, or for a mutation the ids, one JSON text a line. */
+    /** Returns the rows, or the ids of a mutation, with one JSON value on each line. */
     public String run(String statement, String arguments) {
         try (Result result = result(statement, arguments)) {
             StringBuilder out = new StringBuilder();

@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A statement is rejected with its place, or it prints as it was parsed, and gives a result or an error of ours. A
- * subscription must mean the same to the peer that is sent it. What is no statement is tried as a condition of the
- * legacy language.
+ * A statement must be rejected with a position, or else print as it was parsed, and give a result or an Ibid error. A
+ * subscription must mean the same to the peer that receives it. Input that is not a statement is tried as a condition
+ * of the legacy language.
  */
 class DqlJazzerTest implements FuzzTarget {
     private static final List<Value.Struct> DOCUMENTS = OracleStore.documents(1).subList(0, 3);

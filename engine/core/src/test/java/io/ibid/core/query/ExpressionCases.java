@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Random expressions of every form over the documents of {@link OracleStore}. They mostly make sense: an operand is of
- * the type that its operator wants, but for one in eight, which is of any.
+ * Generates expressions of every form over the documents of {@link OracleStore}. Seven in eight operands have the type
+ * that their operator expects, and the others have any type.
  */
 class ExpressionCases extends Dice {
     static final String KINDS = "BNTAOD";
@@ -38,10 +38,10 @@ class ExpressionCases extends Dice {
             "'(x|xy)'", "'[a-z]+'", "'x{1}'", "'x?y*'", "'%(b|y)%'", "'x.y'", "'\\\\%y'", "'!(%' ESCAPE '!'", "p");
 
     private final List<String> variables = new ArrayList<>();
-    /** How the collection is called in paths. */
+    /** The collection's alias in paths. */
     String alias = "c";
 
-    /** Whether {@code siblings} may be asked for, which tells times and authors of a real store. */
+    /** Whether {@code siblings} may be called. It returns the times and authors of a real store. */
     boolean withSiblings = true;
 
     ExpressionCases(long seed) {
@@ -56,7 +56,9 @@ class ExpressionCases extends Dice {
         return expression(anyKind(), depth);
     }
 
-    /** An operand: in parentheses unless it is an atom, and sometimes of another type than asked for. */
+    /**
+     * Returns an operand, in parentheses unless it is an atom. Sometimes it has another type than the requested one.
+     */
     final String operand(char kind, int depth) {
         char given = maybe(8) ? anyKind() : kind;
         if (depth <= 0 || maybe(4)) {

@@ -6,7 +6,7 @@ import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.Printer;
 import org.junit.jupiter.api.Test;
 
-/** Operators: how tight they bind and what they give. */
+/** Tests the precedence and the results of operators. */
 class ExpressionTest {
     private final Dql dql = new Dql();
 

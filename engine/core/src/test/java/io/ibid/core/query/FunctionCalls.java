@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the arguments of each function have to be for a call to make sense: its result and its arguments, of which
- * {@code ?} may be left out and {@code *} repeated. B is a boolean, N a number, I a small one, T a text, A an array, O
- * an object, K a key of one, D a date, X anything; the other letters name a list of {@link #WORDS}. A function that is
- * not listed gets anything at all.
+ * The signature of each function, for generating meaningful calls: its result and its arguments, where {@code ?} marks
+ * an optional argument and {@code *} a repeated one. B is a boolean, N a number, I a small number, T a string, A an
+ * array, O an object, K an object's key, D a date, and X any value. The other letters name a list of {@link #WORDS}. A
+ * function that is not listed gets arbitrary arguments.
  */
 final class FunctionCalls {
     private static final String SHAPES = """
@@ -171,7 +171,7 @@ final class FunctionCalls {
                             "'90071992547h'",
                             "s")));
 
-    /** Dates as text together with a format that reads them, mostly. */
+    /** Date strings, most of them with a format that parses them. */
     private static final List<String> FORMATTED = List.of(
             "'15/03/2026', '%d/%m/%Y'",
             "'2026-03-15 23:59', 'YYYY-MM-DD hh:mm'",

@@ -11,26 +11,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/** Gives texts to whatever runs statements, and says what is wrong about how it takes them. */
+/** Feeds generated strings to a subject that runs statements, and reports its faults. */
 final class Fuzzer {
-    /** No statement over a few documents takes so long, on whatever machine. */
+    /** No statement over a few documents takes this long on any machine. */
     private static final long MILLISECONDS_MAX = 6_000;
 
     private static final int SHOWN_MAX = 300;
 
     private static final int GIANT = 20_000;
 
-    /** As much as the threads have that prepare whatever comes from outside. */
+    /** The stack size of the threads that prepare untrusted statements. */
     private static final long STACK_BYTES = 4 << 20;
 
     private Fuzzer() {}
 
-    /** What is tested. */
+    /** The code under test. */
     interface Subject {
         void run(String text);
     }
 
-    /** The first thing that is wrong; null when nothing is. */
+    /** Returns the first fault, or null if there is none. */
     static @Nullable String firstFault(Subject subject, long from, long to) {
         FutureTask<@Nullable String> search = new FutureTask<>(() -> search(subject, from, to));
         new Thread(null, search, "fuzzer", STACK_BYTES).start();

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Any text gives a result or an error with a place, in bounded time and memory; and the fuzzer that says so finds
- * planted defects.
+ * Any input must give a result or an error with a position, in bounded time and memory. The fuzzer that checks this
+ * must find planted defects.
  */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
@@ -37,7 +37,7 @@ class HostileTextTest {
     private static final int CHECKS_MAX = 100_000;
     private static final int TEXTS_PER_STORE = 100;
 
-    /** The engine over a few odd documents, which statements that are well formed may change. */
+    /** The engine over a few unusual documents, which well-formed statements may change. */
     private static final class Engine implements Fuzzer.Subject {
         private MapStore store = new MapStore();
         private int runs;
@@ -59,7 +59,7 @@ class HostileTextTest {
         }
     }
 
-    /** Stops a statement after so many steps. */
+    /** Stops a statement after a given number of steps. */
     static final class Budget implements Limits {
         private int checks;
         private long reserved;
@@ -93,7 +93,7 @@ class HostileTextTest {
         assertThat(Fuzzer.firstFault(new Engine(), 0, TEXTS)).isNull();
     }
 
-    /** Defects such as lexers, parsers and executors have had. */
+    /** Typical defects of lexers, parsers and executors. */
     enum Canary {
         READS_BEHIND_A_BACKSLASH_AT_THE_END {
             @Override
@@ -109,7 +109,8 @@ class HostileTextTest {
                 descend(text, 0, 0);
             }
 
-            // As in a parser by the grammar, a bracket is reached through a method for each level of precedence.
+            // Recurses once for each level of precedence before it reaches a bracket, as a recursive-descent parser
+            // does.
             private static int descend(String text, int at, int level) {
                 if (level < 12) {
                     return descend(text, at, level + 1);
@@ -204,7 +205,8 @@ class HostileTextTest {
     }
 
     /**
-     * What a statement does: its operators but those that find and order documents, whose ways may follow the values.
+     * Returns a statement's operators, except those that find and order documents, because the access path may depend
+     * on the values.
      */
     private static List<String> plan(Dql dql, String text, Value.Struct arguments) {
         try (Result result = Statement.prepare("EXPLAIN " + text, StatementOptions.FLEXIBLE)

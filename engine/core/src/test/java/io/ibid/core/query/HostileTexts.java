@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Texts that nobody would write: random bytes, broken statements, soups of tokens, towers of brackets, giants, patterns
+ * Generates hostile input: random bytes, damaged statements, random tokens, deep nesting, huge statements, and patterns
  * that blow up.
  */
 final class HostileTexts extends Dice {
@@ -154,7 +154,7 @@ final class HostileTexts extends Dice {
             "INCREMENT BY",
             "RESTART WITH");
 
-    /** What opens a level, and what closes it. */
+    /** Pairs of strings that open and close a level of nesting. */
     static final List<List<String>> LEVELS = List.of(
             List.of("(", ")"),
             List.of("[", "]"),
@@ -274,7 +274,7 @@ final class HostileTexts extends Dice {
                 };
     }
 
-    /** A statement with a few characters or pieces lost, doubled, changed or put elsewhere. */
+    /** Returns the statement with a few characters or pieces dropped, doubled, changed or moved. */
     private String broken(String statement) {
         StringBuilder text = new StringBuilder(statement);
         int changes = 1 + below(4);

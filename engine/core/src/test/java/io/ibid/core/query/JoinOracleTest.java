@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Joins by whatever indexes there are give the rows of joins by none; a join that none serves is refused. */
+/**
+ * A join must give the same rows with any indexes as a naive join does. A join that no index serves must be rejected.
+ */
 @Tag("slow")
 public class JoinOracleTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 10_000;
@@ -51,7 +53,7 @@ public class JoinOracleTest {
             "{\"b\":1}",
             "{\"b\":\"x\"}");
 
-    /** What only joins have, each at least a hundred times. */
+    /** The constructs that only joins have. Each must occur at least a hundred times. */
     static final List<String> COVERED = List.of(
             "Join",
             "Join.kind INNER",
@@ -122,7 +124,7 @@ public class JoinOracleTest {
         }
     }
 
-    /** The alias of the first term that no index leads to; null when there is none. */
+    /** Returns the alias of the first term that no index serves, or null if there is none. */
     private @Nullable String unreachable(JoinGenerator.Statement statement) {
         for (JoinGenerator.Term term :
                 statement.terms().subList(1, statement.terms().size())) {
@@ -134,7 +136,7 @@ public class JoinOracleTest {
         return null;
     }
 
-    /** Null where a field without alias is in several documents of a row that somebody might look at. */
+    /** Returns null if an unqualified field is in several documents of a row that might be read. */
     private static @Nullable Answers answers(String text, Dql dql, StatementOptions options) {
         Command.Select select = (Command.Select) Parser.parse(text);
         Typing typing = options.strict() ? Typing.STRICT : Typing.FLEXIBLE;

@@ -244,7 +244,7 @@ class JoinPlanTest {
                 .contains("unknown system collection 'nothing'");
     }
 
-    /** Fails at the check of that number. */
+    /** Fails at the check with the given number. */
     private record Cancelling(Limits limits, long[] left) implements Limits {
         @Override
         public void check() {

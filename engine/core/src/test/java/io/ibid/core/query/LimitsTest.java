@@ -191,7 +191,7 @@ class LimitsTest {
         });
     }
 
-    /** Each level holds the one before it twice; nobody can go through all of the fortieth. */
+    /** Each level holds the previous one twice, so the fortieth is too large to traverse. */
     @Test
     @Tag("slow")
     void a_value_that_doubles_with_every_level_is_refused() {

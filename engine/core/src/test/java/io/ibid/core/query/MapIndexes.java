@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The indexes of a {@link MapStore}: sorted anew for each scan. What is hidden by a typing has entries all the same.
+ * The indexes of a {@link MapStore}, which are sorted again for each scan. Values that a typing hides have entries too.
  */
 final class MapIndexes implements Schema {
     private final SortedMap<String, SortedMap<String, IndexShape>> byCollection = new TreeMap<>();
@@ -93,7 +93,7 @@ final class MapIndexes implements Schema {
         return path.key(0).equals("_id") ? Navigation.follow(row.id(), path, 1) : row.field(path);
     }
 
-    /** Under a typing that hides something, every combination of hidden and shown variants. */
+    /** Adds entries for every combination of hidden and visible variants, if the typing hides any. */
     private static void addEntries(
             List<Entry> entries, IndexShape index, Value.Struct document, Typing typing, Value[] keys, int at) {
         if (at == keys.length) {

@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store for tests of statements: documents in maps, objects that merge when they are assigned, counters that are
- * integers. It knows types only as far as {@link StructRow} does and logs what it was asked for.
+ * A store for tests of statements. Documents are kept in maps, assigned objects merge, and counters are integers. It
+ * knows only the types that {@link StructRow} knows, and logs its calls.
  */
 final class MapStore implements Target, Source {
     private final SortedMap<String, SortedMap<DocumentId, Value.Struct>> collections = new TreeMap<>();
@@ -51,7 +51,7 @@ final class MapStore implements Target, Source {
         return collections.computeIfAbsent(collection, name -> new TreeMap<>());
     }
 
-    /** What was called since the last time, such as {@code scan cars}. */
+    /** Returns and clears the logged calls, such as {@code scan cars}. */
     List<String> takeCalls() {
         List<String> taken = List.copyOf(calls);
         calls.clear();

@@ -47,7 +47,7 @@ final class MutationCases extends SelectCases {
         return join(into, documents, policy, returning());
     }
 
-    /** A directive has to be one that any index may follow. */
+    /** Returns only directives that are valid with any index. */
     private String directiveOrNone() {
         return maybe(3) ? directive() : "";
     }
@@ -84,7 +84,7 @@ final class MutationCases extends SelectCases {
         return pick("0", "3", "'1'", "'4'", "{'x': 1, 'y': 5}", "'1" + below(4) + "'", "" + below(16));
     }
 
-    /** A value without fields of a document. */
+    /** Returns a value that reads no field of a document. */
     private String value() {
         return switch (below(10)) {
             case 0 -> "{}";
@@ -194,7 +194,7 @@ final class MutationCases extends SelectCases {
         return join(collection(), hint());
     }
 
-    /** A path that no other one begins, and that begins no other; empty when there is none left. */
+    /** Returns a path that neither extends nor is a prefix of a taken path, or an empty string if none is left. */
     private String path(List<String> taken, String... paths) {
         String path = pick(paths);
         for (String other : taken) {
@@ -221,7 +221,7 @@ final class MutationCases extends SelectCases {
         return join(directiveOrNone(), keyword(verb + " FROM"), target(), where(), total(), returning());
     }
 
-    /** An order that leaves no choice, so that a LIMIT has one right answer. */
+    /** Returns a total order, so that a LIMIT has only one correct result. */
     private String total() {
         if (!maybe(3)) {
             return "";

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Generated mutations on the real store, with its real indexes, do to the documents what the reference says, answer
- * what it says, and what is then selected by whatever index is what a naive evaluator finds in a naive store.
+ * Runs generated mutations on the real store and its indexes. Their effects and results must match the reference. A
+ * later SELECT, through any index, must find the same rows as the naive evaluator in a naive store.
  */
 @Tag("slow")
 public class MutationOracleTest {
@@ -126,7 +126,7 @@ public class MutationOracleTest {
         return strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE;
     }
 
-    /** What a statement answers. */
+    /** The result of a statement. */
     private record Answer(List<Value> ids, List<Value.Struct> rows) {}
 
     private static Answer execute(String text, StatementOptions options, Value.Struct arguments, Target target) {
@@ -138,8 +138,8 @@ public class MutationOracleTest {
     }
 
     /**
-     * The naive store afterwards; null if only the reference came to an operand that is too large, so that it has no
-     * result to compare.
+     * Returns the naive store after the mutation. Returns null if only the reference evaluated an operand that is too
+     * large, and so has no result to compare.
      */
     private @Nullable NaiveStore mutate(
             String text, boolean strict, NaiveStore before, OracleDatabase database, String place) {

@@ -15,7 +15,7 @@ import java.util.List;
 
 /** The aggregates over all values of a group at once, with exact sums, for {@link NaiveEvaluator}. */
 final class NaiveAggregates {
-    /** Of equal numbers the integer is the one to show. */
+    /** Among equal numbers, the result is the integer. */
     private static final Comparator<Value> INTEGERS_FIRST =
             ValueOrder.TOTAL.thenComparing(value -> value instanceof Value.Float);
 
@@ -44,7 +44,7 @@ final class NaiveAggregates {
         };
     }
 
-    /** All values that equal this one, as one. */
+    /** Returns the representative of all values that equal this one. */
     private static Value shown(List<Value> values, Value value) {
         return values.stream().filter(it -> ValueOrder.compare(it, value) == 0).reduce(value, NaiveOperators::shown);
     }

@@ -71,7 +71,10 @@ final class NaiveCasts {
         };
     }
 
-    /** Null when it spells none. A text that spells an integer too great for one is the float next to it. */
+    /**
+     * Returns null if the value denotes no number. A string with an integer that is out of range becomes the nearest
+     * float.
+     */
     private static @Nullable BigDecimal number(Value value) {
         return switch (value) {
             case Value.Int(long whole) -> BigDecimal.valueOf(whole);

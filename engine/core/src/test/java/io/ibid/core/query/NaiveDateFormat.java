@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats of dates in both styles, for {@link NaiveDates}: printing replaces the fields, reading makes a regular
- * expression of them.
+ * Date formats of both styles, for {@link NaiveDates}. Printing replaces the fields, and parsing turns them into a
+ * regular expression.
  */
 final class NaiveDateFormat {
     private static final Pattern WORDS = Pattern.compile("YYYY|MM|DD|hh|mm|sss|ss|TZD|TZN");
@@ -35,7 +35,7 @@ final class NaiveDateFormat {
         return (format.contains("%") ? PERCENTS : WORDS).matcher(format);
     }
 
-    /** The letter of the percent style for a field of either. */
+    /** Returns the percent style's letter for a field of either style. */
     private static String letter(String field) {
         return switch (field) {
             case "YYYY" -> "Y";

@@ -25,7 +25,7 @@ final class NaiveDates {
 
     private NaiveDates() {}
 
-    /** A date; {@code text}: it was written as one, so results are texts too. */
+    /** A date. If {@code text} is true, it was given as a string, so results are strings too. */
     record Date(ZonedDateTime time, boolean text) {}
 
     static Value call(String name, List<Value> arguments, long nowMs) {
@@ -92,7 +92,9 @@ final class NaiveDates {
                 && ms <= Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
     }
 
-    /** Year, month, day, hour, minute, second, millisecond; null when there is no such time. */
+    /**
+     * Builds a time from year, month, day, hour, minute, second and millisecond. Returns null if there is no such time.
+     */
     static @Nullable ZonedDateTime time(int[] parts, ZoneId zone) {
         try {
             return known(
@@ -238,7 +240,7 @@ final class NaiveDates {
         return time == null ? Value.MISSING : Value.of(time.getOffset().getTotalSeconds() / 60);
     }
 
-    /** A date as a result; a format may stand at that place of the arguments, and a zone behind it. */
+    /** Returns a date as a result. The argument at {@code at} may be a format, and the next one a zone. */
     private static Value shown(@Nullable Date date, List<Value> arguments, int at) {
         if (date == null) {
             return Value.MISSING;

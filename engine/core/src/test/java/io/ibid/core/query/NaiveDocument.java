@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document of one writer as the reference tells of it: under each name a value of each type, each with the time of
- * its last write.
+ * A document with one writer, as the reference describes it: each name has a value of each type, with the time of its
+ * last write.
  */
 final class NaiveDocument {
     private static final long NEVER = -1;
-    /** Which is shown when two were written at one time. */
+    /** The order of precedence among types that were written at the same time. */
     private static final List<FieldType> FIRST_SHOWN =
             List.of(FieldType.MAP, FieldType.COUNTER, FieldType.PN_COUNTER, FieldType.ATTACHMENT, FieldType.REGISTER);
 
-    /** What is known under one name; the fields of a MAP are its children. */
+    /** The values under one name. The fields of a MAP are its children. */
     static final class Field {
         private final Map<FieldType, Value> values = new LinkedHashMap<>();
         private final Map<FieldType, Long> times = new LinkedHashMap<>();
@@ -148,7 +148,7 @@ final class NaiveDocument {
         }
     }
 
-    /** The difference to what is there is added, so that a float makes a float. */
+    /** Adds the difference from the current value, so the result is a float if either is one. */
     void become(List<String> path, Value number, long time) {
         Value before = at(path).values.getOrDefault(FieldType.PN_COUNTER, Value.of(0));
         add(path, FieldType.PN_COUNTER, arithmetic("-", number, before, false), time);

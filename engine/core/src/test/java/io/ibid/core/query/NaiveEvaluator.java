@@ -20,11 +20,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the parser's tree as the reference describes it, node by node, without binding, compiling or planning; of
- * the engine it uses nothing but the tree and the values. What it lacks in speed it gains in being plain to see.
+ * Evaluates the syntax tree as the reference describes it, node by node, without binding, compiling or planning. It
+ * shares only the tree and the values with the engine. It is slow, but easy to verify.
  */
 final class NaiveEvaluator {
-    /** What {@code clock()} answers. */
+    /** The result of {@code clock()}. */
     static final long NOW_MS = 1_773_570_645_123L;
 
     private final List<String> aliases;
@@ -243,7 +243,7 @@ final class NaiveEvaluator {
         void run(NaiveEvaluator inner);
     }
 
-    /** TRUE when the source could be run over. */
+    /** Returns TRUE if the source could be iterated. */
     private Value forEach(Expression.Loop loop, Body body) {
         Value source = evaluate(loop.source());
         if (!(source instanceof Value.Array) && !(source instanceof Value.Struct)) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** As which types a statement writes plain values into a {@link NaiveDocument}, and what it refuses. */
+/** Decides as which types a statement writes plain values into a {@link NaiveDocument}, and which writes it rejects. */
 record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time) {
 
     @Nullable
@@ -101,7 +101,7 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
         }
     }
 
-    /** Writes what differs from what is seen; false when nothing does. */
+    /** Writes the values that differ from the visible ones. Returns false if none differs. */
     boolean assignDifferences(
             NaiveDocument document, List<String> path, Value value, NaiveDocument.@Nullable Field seen) {
         FieldDefinition definition = definition(path);
@@ -123,7 +123,7 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
         return !same;
     }
 
-    /** Every object on the way to a field has to be a MAP for this statement. */
+    /** Requires that every object on the path to a field is a MAP for this statement. */
     void requireMaps(List<String> path) {
         for (int depth = 1; depth < path.size(); depth++) {
             FieldDefinition definition = definition(path.subList(0, depth));

@@ -43,7 +43,7 @@ final class NaiveFunctions {
 
     private NaiveFunctions() {}
 
-    /** Something that is an error when it is evaluated; an engine need not come to it. */
+    /** An error of evaluation. The engine need not evaluate the expression that raises it. */
     static class Refusal extends RuntimeException {
         Refusal(String what) {
             super(what);

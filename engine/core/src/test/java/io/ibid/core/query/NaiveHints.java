@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the USE clauses mean that change an answer, for {@link NaiveSelect}. */
+/** Interprets the USE clauses that change a result, for {@link NaiveSelect}. */
 final class NaiveHints {
 
     private NaiveHints() {}
 
-    /** The ids that alone are wanted; null for a hint that does not name any. */
+    /** Returns the ids to which the hint restricts the statement, or null if it names none. */
     static @Nullable List<Value> ids(Command.Hint hint, Function<Expression, Value> evaluator) {
         return switch (hint) {
             case Command.Hint.Ids(int at, List<Expression> ids) ->

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The rows of a FROM clause with joins: every row before with every document, no index, no order of its own. */
+/** Computes the rows of a FROM clause with joins by nested loops, without indexes or an order of its own. */
 final class NaiveJoin {
 
     private NaiveJoin() {}
 
-    /** A field without alias that several documents of a row have. */
+    /** An unqualified field is in several documents of a row. */
     static final class Ambiguous extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -81,7 +81,7 @@ final class NaiveJoin {
         return documents;
     }
 
-    /** What a name without alias means in a joined row. */
+    /** Resolves an unqualified name in a joined row. */
     static Value unqualified(Value row, String name) {
         Map<String, Value> found = new LinkedHashMap<>();
         if (row instanceof Value.Struct documents) {

@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a mutation on a {@link NaiveStore}: first which documents, then what becomes of them, then RETURNING. */
+/** Runs a mutation on a {@link NaiveStore}: it selects the documents, changes them, and then evaluates RETURNING. */
 final class NaiveMutation {
 
     private NaiveMutation() {}
 
     /**
-     * @param store is changed; {@code before} is the same before
-     * @param ids what the engine says it changed: it makes new ids, and chooses where the statement leaves a choice
+     * @param store the store to change; {@code before} is its earlier state
+     * @param ids the ids that the engine reports as changed. The engine generates new ids, and chooses where the
+     *     statement leaves a choice
      */
     static NaiveStore.Outcome run(
             Command command, NaiveStore store, NaiveStore before, List<Value> ids, boolean strict, String place) {
@@ -82,7 +83,7 @@ final class NaiveMutation {
                 .toList();
     }
 
-    /** What RETURNING answers over the documents; no rows without one. */
+    /** Returns the result of RETURNING, or no rows if the statement has none. */
     static Answers returned(Command command, NaiveStore.Outcome outcome) {
         Command.Returning returning = switch (command) {
             case Command.Insert insert -> insert.returning();

@@ -143,7 +143,7 @@ final class NaiveOperators {
         };
     }
 
-    /** Of two equal values the one to show: an integer rather than a float, also inside. */
+    /** Returns the representative of two equal values: an integer rather than a float, also in nested values. */
     static Value shown(Value a, Value b) {
         return switch (a) {
             case Value.Float x when b instanceof Value.Int -> b;

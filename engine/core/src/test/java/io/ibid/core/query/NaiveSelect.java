@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a SELECT in the order in which the reference describes it: each step over all rows, no plan. */
+/** Runs a SELECT in the order in which the reference describes it. Each step covers all rows, and there is no plan. */
 final class NaiveSelect {
     private static final Group NO_ROW = new Group(List.of(), Map.of());
 
@@ -36,10 +36,10 @@ final class NaiveSelect {
     /** Documents that go together, and the GROUP BY keys they have in common, by their text. */
     private record Group(List<Value.Struct> documents, Map<String, Value> keys) {}
 
-    /** A row on its way: what it stands for, and what it answers. */
+    /** An intermediate row: its group, and its projected values. */
     private record Row(Group group, Value.Struct answer) {}
 
-    /** Answers over the documents of the collection, or over the joined rows. */
+    /** Runs over the documents of the collection, or over the joined rows. */
     Answers answer(List<Value.Struct> documents) {
         List<Group> groups = new ArrayList<>();
         // With LIMIT 0 no row is read, so none can be the reason for an error.
@@ -71,7 +71,7 @@ final class NaiveSelect {
         return new Answers(rows, from, to);
     }
 
-    /** What USE IDS leaves of the documents. */
+    /** Returns the documents that USE IDS selects. */
     private List<Value.Struct> hinted(List<Value.Struct> documents) {
         List<Command.Hint> hints = terms.size() > 1 || select.from() == null
                 ? List.of()
@@ -191,7 +191,7 @@ final class NaiveSelect {
         return Value.Struct.of(answer);
     }
 
-    /** A document without what {@code MISSING path} leaves out of it. */
+    /** Returns the document without the fields that {@code MISSING path} excludes. */
     private Value.Struct shown(Value.Struct document, String alias) {
         Value.Struct left = document;
         for (Projection projection : select.projections()) {

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The collection {@code c} as mutations leave it, by the reference: one writer, each statement a transaction. */
+/**
+ * The collection {@code c} after mutations, according to the reference. It has one writer, and each statement is a
+ * transaction.
+ */
 final class NaiveStore {
     private final TreeMap<DocumentId, NaiveDocument> documents = new TreeMap<>();
     /** Ids that were deleted: INITIAL does not bring them back. */
@@ -44,7 +47,7 @@ final class NaiveStore {
 
     // ---- which documents
 
-    /** The SELECT of the ids that an UPDATE, DELETE or EVICT is about. */
+    /** Returns the SELECT of the ids that an UPDATE, DELETE or EVICT affects. */
     static Command.Select choice(Command.FromTerm target, @Nullable Expression where, Command.Range range) {
         Command.Projection id = new Command.Projection.Column(0, new Expression.Names(0, List.of("_id")), "_id");
         return new Command.Select(0, null, false, List.of(id), target, List.of(), where, null, null, range);
@@ -53,8 +56,8 @@ final class NaiveStore {
     // ---- INSERT
 
     /**
-     * @param given what the documents are, one after the other
-     * @param generated the ids that the engine made for documents without one
+     * @param given the documents to insert, in order
+     * @param generated the ids that the engine generated for documents without one
      */
     Outcome insert(Command.Insert insert, List<Value> given, List<Value> generated, boolean strict) {
         time++;
@@ -84,7 +87,7 @@ final class NaiveStore {
     private DocumentId id(Value.Struct document, List<Value> generated) {
         try {
             Value id = document.get("_id");
-            // When the engine refuses the statement there are no ids of its making.
+            // If the engine rejects the statement, it has generated no ids.
             Value made = generated.isEmpty() ? Value.of("made " + time + document) : generated.getFirst();
             return DocumentId.of(id.equals(Value.MISSING) ? made : id);
         } catch (IbidException invalid) {
@@ -219,7 +222,7 @@ final class NaiveStore {
         Command.FieldDefinition definition = fields.definition(path);
         NaiveDocument.Field field = shown.root().child(path.getFirst());
         for (String name : path.subList(1, path.size())) {
-            // What is hidden behind another type is not seen.
+            // A value that another type hides is not visible.
             boolean open = field != null && field.shownType(null, false) == FieldType.MAP;
             field = open ? field.child(name) : null;
         }

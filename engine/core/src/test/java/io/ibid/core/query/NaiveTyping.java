@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a statement sees of a document whose objects are MAPs and whose other values are REGISTERs. */
+/** Computes a statement's view of a document whose objects are MAPs and whose other values are REGISTERs. */
 final class NaiveTyping {
 
     private NaiveTyping() {}

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A source to plan with, which says of its numbers of documents and entries what comes to its mind. */
+/** A source for planning that reports random numbers of documents and entries. */
 record OddEstimates(Source source, Random random) implements Source {
     OddEstimates(Source source, long seed) {
         this(source, new Random(seed));

@@ -18,7 +18,7 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One generated SELECT over a generated store, with what the naive evaluator answers. */
+/** One generated SELECT over a generated store, with the naive evaluator's result. */
 final class OracleCase {
     static final int CASES_PER_STORE = 50;
 
@@ -39,13 +39,14 @@ final class OracleCase {
         command = (Command.Select) Parser.parse(text);
     }
 
-    /** Cases of these seeds, one store for a few of them. */
+    /** Returns the cases of these seeds. A few consecutive cases share a store. */
     static Iterable<OracleCase> all(long from, long to) {
         return cases(from, to, OracleCase::filled, SelectCases::select);
     }
 
     /**
-     * Cases in which the order is that of an index behind each of several values, so that its spans have to be merged.
+     * Returns cases that select several values of an index's first key in the order of the next, so that spans must be
+     * merged.
      */
     static Iterable<OracleCase> merging(long from, long to) {
         return cases(from, to, OracleCase::filledForMerging, SelectCases::merging);
@@ -115,7 +116,7 @@ final class OracleCase {
         return writer;
     }
 
-    /** What the engine answers. */
+    /** Returns the engine's result. */
     List<Value.Struct> actual() {
         if (seed % 3 == 0) {
             return actual(store, plan -> executed = plan);
@@ -137,14 +138,12 @@ final class OracleCase {
         return executed != null ? executed : planned().plan(estimating(store));
     }
 
-    /**
-     * Of each third case the planner is told odd numbers of documents and entries, so that every way to them is taken.
-     */
+    /** Gives the planner wrong statistics in every third case, so that every access path is used. */
     private Source estimating(Source source) {
         return seed % 3 == 0 ? new OddEstimates(source, seed) : source;
     }
 
-    /** What the engine answers over a source with a plan that may be changed. */
+    /** Returns the engine's result over a source, after an optional change of the plan. */
     List<Value.Struct> actual(Source source, UnaryOperator<Plan> change) {
         Planned planned = planned();
         return planned.rows(source, change.apply(planned.plan(estimating(source))));
@@ -154,7 +153,7 @@ final class OracleCase {
         return Planned.of(text, options, OracleStore.ARGUMENTS, limits());
     }
 
-    /** What is right; null when a row cannot be computed, which an engine need not notice. */
+    /** Returns the correct results, or null if a row cannot be computed, which the engine need not notice. */
     @Nullable
     Answers expected() {
         List<Command.FieldDefinition> definitions =

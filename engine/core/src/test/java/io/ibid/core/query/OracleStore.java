@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Documents whose fields are of all types, and what the parameters of generated statements stand for. */
+/** Documents with fields of all types, and the arguments of generated statements. */
 final class OracleStore {
     /** Values of the parameters. */
     static final Value.Struct ARGUMENTS = arguments();
@@ -42,7 +42,7 @@ final class OracleStore {
             "{\"a\":{\"c\":\"x\"}}",
             "9223372036854775807");
 
-    /** For each field what it usually holds; one in eight holds anything. */
+    /** The usual values of each field. One in eight fields holds an arbitrary value. */
     private static final Map<String, List<String>> FIELDS = fields();
 
     private OracleStore() {}

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The engine and the naive evaluator give the same rows for generated SELECTs over generated documents, whatever
- * indexes there are and whatever is made of them.
+ * The engine and the naive evaluator must give the same rows for generated SELECTs over generated documents, with any
+ * indexes and any plan.
  */
 @Tag("slow")
 public class OracleTest {
@@ -28,7 +28,7 @@ public class OracleTest {
     private static final int COUNTED_CASES = 70_000;
 
     private static final int LEAST = Boolean.getBoolean("ibid.long") ? 100 : 15;
-    /** What the parser's tree does not keep. */
+    /** The spellings that the syntax tree does not keep. */
     private static final List<String> SPELLINGS = List.of(
             "TRIM form",
             "POSITION form",
@@ -58,7 +58,7 @@ public class OracleTest {
         OracleCase.merging(from, from + (to - from) / 4).forEach(OracleTest::check);
     }
 
-    /** The rows, once they agree with the oracle's; null if both refuse the statement. */
+    /** Checks the rows against the oracle's, and returns them. Returns null if both reject the statement. */
     private static @Nullable List<Value.Struct> check(OracleCase each) {
         Answers expected = each.expected();
         List<Value.Struct> actual;
@@ -106,10 +106,10 @@ public class OracleTest {
     private static final List<String> BOUND =
             List.of("AggregateValue", "Field", "GroupKey", "Unqualified", "Variable", "WholeDocument");
 
-    /** What only observers have. */
+    /** The constructs that only observers have. */
     private static final List<String> OBSERVED = List.of("Projector.Identified");
 
-    /** What only mutations have, which {@link MutationOracleTest} runs. */
+    /** The constructs that only mutations have, which {@link MutationOracleTest} runs. */
     static final List<String> OF_MUTATIONS = List.of("Plan.Given", "Plan.IndexScan.once true");
 
     private static NavigableSet<String> required() {

@@ -41,7 +41,7 @@ enum PlanFault {
     LOW_BOUND_LOST,
     GROUP_VALUES_SWAPPED;
 
-    /** The plan with the mistake wherever it can be made. */
+    /** Returns the plan with the mistake planted wherever it applies. */
     Plan in(Plan plan) {
         return mapped(plan, this::mistaken);
     }
@@ -190,7 +190,7 @@ enum PlanFault {
     private Plan group(Plan.Group group) {
         return switch (this) {
             case GROUPED_BY_LESS ->
-                // The key has to be there for those above; that it is always the same one is the mistake.
+                // Later operators need the key. The mistake is that it is constant.
                 new Plan.Group(
                         group.input(),
                         group.keys().stream()

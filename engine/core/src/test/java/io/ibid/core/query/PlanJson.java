@@ -4,7 +4,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** Reads what EXPLAIN answers. */
+/** Reads the result of EXPLAIN. */
 final class PlanJson {
 
     private PlanJson() {}

@@ -17,10 +17,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A statement taken apart between its planning and its execution, so that tests can look at the plan, or run another
- * one.
- */
+/** A statement between planning and execution, so that tests can inspect the plan or run another one. */
 record Planned(String text, Selection selection, Scope scope) {
 
     static Planned of(String text, StatementOptions options, Value.Struct arguments, Limits limits) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A test of the oracle: mistakes such as a planner, an executor or an index could make are each found by it. */
+/** Tests the oracle, which must find each planted mistake of a planner, an executor or an index. */
 @Tag("slow")
 class PlantedFaultTest {
     private static final int CASES_MAX = 30_000;
@@ -36,7 +36,7 @@ class PlantedFaultTest {
                 .isTrue();
     }
 
-    /** Most plans have no place for a mistake; to run them would show nothing. */
+    /** A given mistake does not apply to most plans, and running those would show nothing. */
     private static boolean isMadeIn(Plan plan, PlanFault fault) {
         return !fault.in(plan).equals(plan);
     }
@@ -49,7 +49,7 @@ class PlantedFaultTest {
         for (OracleCase each : cases) {
             Answers expected = isConcerned.test(each) ? each.expected() : null;
             if (expected != null && !holds(each, expected, source, plan)) {
-                // Without the mistake the same case has to be right.
+                // Without the mistake, the same case must pass.
                 assertThat(holds(each, expected, UnaryOperator.identity(), UnaryOperator.identity()))
                         .as(each.toString())
                         .isTrue();

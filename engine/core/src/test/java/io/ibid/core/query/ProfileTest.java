@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** PROFILE runs a statement and says what its operators did. */
+/** PROFILE runs a statement, and reports the work of its operators. */
 class ProfileTest {
     private final Dql dql = new Dql().with("cars", """
             [{"_id":"1","color":"red"},{"_id":"2","color":"red","year":1},{"_id":"3","color":"blue"},{"_id":"4"}]""");
 
-    /** Each look at the clock takes a microsecond. */
+    /** Each reading of the clock advances it by a microsecond. */
     private static final class TickingLimits implements Limits {
         private final Limits memory = Limits.of(1_773_570_645_123L, 1 << 20);
         private long ns;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What is refused, with which code and at which place. */
+/** Tests which statements are rejected, with which code and at which position. */
 class QueryErrorTest {
     private final Dql dql = new Dql();
 

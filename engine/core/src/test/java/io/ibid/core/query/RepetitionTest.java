@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Whatever a statement may have many of, ten thousand times. Random texts are too short to find a plan, a row or an
- * error that takes time by the square; here that would be minutes.
+ * Repeats each repeatable part of a statement ten thousand times. Random statements are too short to reveal quadratic
+ * time in a plan, a row or an error. Here it would take minutes.
  */
 @Tag("slow")
 class RepetitionTest {
     private static final int TIMES = 10_000;
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
-    /** What comes before, what is repeated with its number for #, and what comes behind. */
+    /** Each shape has a prefix, a repeated part in which # stands for its number, and a suffix. */
     private static final List<String> SHAPES = List.of(
             "SELECT ~n + # AS a#, ~n FROM c",
             "SELECT ~c.f#, ~n FROM c",
@@ -85,7 +85,7 @@ class RepetitionTest {
         return statement.append(parts[2]).toString();
     }
 
-    /** Over a few documents and an index. A refusal is an answer too, if it says something. */
+    /** Runs over a few documents and an index. A rejection with a message passes too. */
     private static void run(String statement) {
         Dql dql = new Dql();
         dql.with("c", "[{\"_id\":\"1\",\"n\":1,\"m\":{}},{\"_id\":\"2\",\"n\":2}]");

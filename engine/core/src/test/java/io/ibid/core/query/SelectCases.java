@@ -40,7 +40,7 @@ class SelectCases extends ConditionCases {
         return laidOut(selectTokens());
     }
 
-    /** A list of values, and an order that an index may have behind each of them. */
+    /** Returns a SELECT of a list of values, in an order that an index may provide within each of them. */
     String merging() {
         return laidOut(join("/*+ {\"#prefer_order\": true} */", "SELECT * FROM c", listedInOrder(), bounds()));
     }
@@ -91,7 +91,7 @@ class SelectCases extends ConditionCases {
 
     // ---- FROM
 
-    /** Also decides how the collection is called. */
+    /** Also chooses the collection's alias. */
     final String from() {
         String collection = maybe(16) ? spelled("system collection", join("system", ":", "c")) : collection();
         if (maybe(4)) {
@@ -143,7 +143,7 @@ class SelectCases extends ConditionCases {
         };
     }
 
-    // ---- what is answered
+    // ---- projections
 
     private String plain(String select, String from) {
         String projection = projection();

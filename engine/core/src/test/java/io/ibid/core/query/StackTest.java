@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Deep statements need a thread with room while they are prepared, and only then. Threads have a megabyte as a rule;
- * what is done on any of them has to do with less.
+ * Deep statements need a large stack only while they are prepared. A thread usually has one megabyte, so work that may
+ * run on any thread must need less.
  */
 class StackTest {
     private static final long ROOM = 4 << 20;

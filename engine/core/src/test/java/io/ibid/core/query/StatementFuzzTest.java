@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random statements over odd documents: every one gives a result or an error of ours. */
+/** Every random statement over unusual documents must give a result or an Ibid error. */
 class StatementFuzzTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 2_000_000 : 15_000;
 
@@ -47,7 +47,7 @@ class StatementFuzzTest {
             }
             outcomes.merge(outcome, 1, Integer::sum);
         }
-        // The generator is worth something only if many statements get through.
+        // The generator is useful only if many statements succeed.
         assertThat(outcomes.get("rows")).isGreaterThan(ROUNDS / 10);
         assertThat(outcomes).containsKeys("query/evaluation", "query/unsupported", "query/invalid");
     }

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A statement can be stopped, or be refused more memory, at each of its steps; it closes its cursors and gives all
- * memory back.
+ * A statement can be stopped, or denied memory, at each of its steps. It must then close its cursors and release all
+ * memory.
  */
 class StoppedStatementTest {
     private static final int DOCUMENTS = 300;
@@ -40,7 +40,7 @@ class StoppedStatementTest {
         dql.run("CREATE INDEX s ON c (s)");
     }
 
-    /** Stops at one of the steps, refuses at one of the reservations, and counts both. */
+    /** Stops at one of the steps, denies one of the reservations, and counts both. */
     private static final class Counted implements Limits {
         private final int stopAt;
         private final int refuseAt;

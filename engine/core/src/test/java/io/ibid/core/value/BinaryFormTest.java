@@ -246,7 +246,7 @@ class BinaryFormTest {
         }
     }
 
-    /** Reads all that the public methods can read; the input's tables may lead anywhere. */
+    /** Reads everything that the public methods can read. The input's offset tables may point anywhere. */
     private static void readAll(View view, ValueGenerator generator, int depth) {
         view.tag();
         int size = Math.min(view.size(), 8);
@@ -267,7 +267,7 @@ class BinaryFormTest {
         try {
             read.run();
         } catch (MalformedException expected) {
-            // The other reads are still to be tried.
+            // The other reads must still be tried.
         }
     }
 
@@ -328,7 +328,7 @@ class BinaryFormTest {
         assertThat(view(deep).toValue()).isEqualTo(deep);
         assertThatThrownBy(() -> BinaryForm.encode(new Value.Array(List.of(deep))))
                 .isInstanceOf(MalformedException.class);
-        // What the writer refuses to write, made by hand: arrays of one element each.
+        // Builds by hand the nesting that the writer rejects: arrays of one element each.
         ByteWriter bomb = new ByteWriter();
         for (int i = 10_000; i > 0; i--) {
             bomb.u8(Tag.ARRAY.ordinal() | 2 << BinaryLayout.WIDTH_SHIFT)

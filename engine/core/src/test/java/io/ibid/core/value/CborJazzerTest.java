@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What is accepted as canonical is written the same way, and the lenient decoder agrees. */
+/** Input that is accepted as canonical must be encoded to the same bytes, and the lenient decoder must agree. */
 class CborJazzerTest implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {

@@ -29,7 +29,7 @@ public final class Fuzzing {
         }
     }
 
-    /** Every prefix of every input that is shorter than it. */
+    /** Feeds every proper prefix of the input to the decoder. */
     public static void truncated(byte[] valid, Consumer<byte[]> decoder) {
         for (int length = 0; length < valid.length; length++) {
             feed(java.util.Arrays.copyOf(valid, length), decoder);
@@ -40,7 +40,7 @@ public final class Fuzzing {
         try {
             decoder.accept(input);
         } catch (MalformedException expected) {
-            // What a decoder is to do with damaged input.
+            // This is the expected outcome for damaged input.
         } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError wrong) {
             fail("Input " + HexFormat.of().formatHex(input), wrong);
         }

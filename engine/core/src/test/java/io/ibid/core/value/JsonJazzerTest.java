@@ -7,7 +7,7 @@ import io.ibid.testkit.FuzzTarget;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is accepted means the same as bytes, as a string, and after it was written again. */
+/** Accepted input must mean the same as bytes, as a string, and after it is encoded again. */
 class JsonJazzerTest implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {

@@ -122,7 +122,7 @@ public final class ValueGenerator {
         random = new SplittableRandom(seed);
     }
 
-    /** The source of every choice, for the choices of the test itself. */
+    /** Returns the source of randomness, for the test's own choices. */
     public SplittableRandom random() {
         return random;
     }
@@ -132,7 +132,7 @@ public final class ValueGenerator {
         return value(3);
     }
 
-    /** Any value that a document can hold, nested at most so deep. */
+    /** Returns any value that a document can hold, nested at most to this depth. */
     public Value value(int depthMax) {
         if (depthMax > 0 && random.nextInt(3) == 0) {
             return random.nextBoolean() ? array(depthMax - 1) : struct(depthMax - 1);
@@ -259,7 +259,7 @@ public final class ValueGenerator {
         return bytes;
     }
 
-    /** Bytes of a valid encoding after a few random injuries: flipped, cut out, doubled, overwritten. */
+    /** Returns a valid encoding after a few random changes: bytes are flipped, removed, doubled or overwritten. */
     public byte[] mutated(byte[] valid) {
         byte[] bytes = valid.clone();
         int injuries = 1 + random.nextInt(3);

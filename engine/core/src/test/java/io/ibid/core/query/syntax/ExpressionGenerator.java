@@ -3,7 +3,7 @@ package io.ibid.core.query.syntax;
 import java.util.List;
 import java.util.Random;
 
-/** Writes random expressions by the grammar, with odd layout; what it writes parses. */
+/** Generates expressions from the grammar, with irregular layout. All of them parse. */
 class ExpressionGenerator {
     static final List<String> NAMES = List.of(
             "a",

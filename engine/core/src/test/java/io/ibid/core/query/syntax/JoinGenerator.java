@@ -27,9 +27,9 @@ public final class JoinGenerator extends ExpressionGenerator {
     }
 
     /**
-     * A FROM term in the order in which they are looked up.
+     * A FROM term. Terms are kept in the order of their lookups.
      *
-     * @param ways each of them suffices: indexes led by all of these fields, none for a lookup of ids
+     * @param ways the alternative access paths, each as the fields that must lead indexes; no fields for a lookup by id
      */
     public record Term(String alias, String collection, boolean inner, List<List<String>> ways) {}
 
@@ -55,7 +55,7 @@ public final class JoinGenerator extends ExpressionGenerator {
             boolean outer = i > 0 && maybe(2);
             terms.add(new Term(ALIASES.get(i), pick(COLLECTIONS), !outer && !(i == 1 && right), new ArrayList<>()));
         }
-        // The written order, and that of the lookups: a RIGHT JOIN turns the first two round.
+        // The written order can differ from that of the lookups, because a RIGHT JOIN swaps the first two terms.
         List<Term> written = List.copyOf(terms);
         if (right) {
             terms.set(0, written.get(1));
@@ -153,7 +153,7 @@ public final class JoinGenerator extends ExpressionGenerator {
         return where.toString();
     }
 
-    /** A condition for the term that is looked up at that place. */
+    /** Returns a condition for the term at this position in the order of lookups. */
     private String on(int place) {
         Term term = terms.get(place);
         StringBuilder on = new StringBuilder();
@@ -169,7 +169,7 @@ public final class JoinGenerator extends ExpressionGenerator {
         return on.toString();
     }
 
-    /** @param ways where to say what would lead to the rows */
+    /** @param ways receives the access paths that the condition allows */
     private String test(Term term, int place, @Nullable List<List<String>> ways) {
         List<List<String>> found = ways == null ? new ArrayList<>() : ways;
         String p = term.alias + ".";

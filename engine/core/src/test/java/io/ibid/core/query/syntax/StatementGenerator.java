@@ -2,7 +2,7 @@ package io.ibid.core.query.syntax;
 
 import java.util.List;
 
-/** Writes random statements by the grammar, with odd layout; what it writes parses. */
+/** Generates statements from the grammar, with irregular layout. All of them parse. */
 public final class StatementGenerator extends ExpressionGenerator {
     public StatementGenerator(long seed) {
         super(seed);
