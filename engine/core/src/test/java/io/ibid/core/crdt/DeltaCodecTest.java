@@ -247,7 +247,7 @@ class DeltaCodecTest {
         assertThat(accepted).isGreaterThan(1_000);
     }
 
-    /** Everything that a store does with a delta from outside. */
+    /** Runs every operation that a store applies to a received delta. */
     private static void use(Delta first, Delta second) {
         Document document = new Document();
         document.merge(first, 1);
@@ -268,7 +268,7 @@ class DeltaCodecTest {
         document.extract(Known.NOTHING).requireValid();
     }
 
-    /** Cells of every kind, thrown together without any history. */
+    /** Returns a delta with arbitrary cells of every kind, which no real history produces. */
     private static Delta hostile(Random random) {
         VersionVector vv = vector(random, 1);
         for (int i = 1; i <= 3; i++) {

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Deltas such as a few replicas of one document send each other, of every kind of cell, whole and in parts. */
+/**
+ * Generates the deltas that a few replicas of one document send each other: complete and partial, with every kind of
+ * cell.
+ */
 final class RandomDeltas {
     private static final int REPLICAS = 3;
     private static final int STEPS = 40;

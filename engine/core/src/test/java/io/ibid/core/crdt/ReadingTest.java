@@ -22,7 +22,7 @@ class ReadingTest {
 
     private final Document document = new Document();
 
-    /** What somebody wrote without having seen any of the rest. */
+    /** Merges the writes of an actor that has seen no other write. */
     private void concurrently(long time, Actor actor, Consumer<Edit> writes) {
         Document alone = new Document();
         Edit edit = alone.edit(new Dot(time, actor));

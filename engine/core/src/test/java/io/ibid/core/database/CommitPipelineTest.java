@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class CommitPipelineTest {
-    /** Syncs in flight: each is ended by the test. */
+    /** The fsyncs in flight. The test completes each one. */
     private final List<Consumer<Throwable>> syncs = new ArrayList<>();
 
     private final List<Throwable> broken = new ArrayList<>();
@@ -59,7 +59,7 @@ class CommitPipelineTest {
                         answer instanceof Decided.Failed(Throwable cause) && !(cause instanceof DamagedFileException));
     }
 
-    /** What it was compared with was written before the sync that failed, and is perhaps on no disk. */
+    /** The local data that it was compared with was written before the failed fsync, and may not be on disk. */
     @Test
     void nothing_is_confirmed_any_more_once_a_sync_has_failed() {
         pipeline.after(7, true, answers::add);

@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What {@code CREATE INDEX} reports when its leader's term ends. */
+/** Tests the result of {@code CREATE INDEX} when its leader's term ends. */
 class IndexingTermTest {
     private static final Decided DURABLE = new Decided.NothingToDo(0);
     private static final Decided DEPOSED =

@@ -115,7 +115,9 @@ class WriteLockTest {
         assertThat(crowd.served).isEqualTo(threads * writesEach);
     }
 
-    /** Callers as they are in production: each waits until its write was performed, by itself or by another one. */
+    /**
+     * Callers that behave as in production: each waits until its write was performed, by itself or by another caller.
+     */
     private final class Crowd {
         private final AtomicInteger holders = new AtomicInteger();
         private final AtomicInteger faults = new AtomicInteger();

@@ -17,7 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each log is replayed in one go, and with a restart after every record. */
+/** Each log is replayed without a restart, and with a restart after every record. */
 class ReplayTest {
     private static final Claim A = new Claim(7, 0, "a");
     private static final Claim B = new Claim(8, 7, "b");

@@ -235,7 +235,7 @@ class ReplicationTest {
             return protocol.term();
         }
 
-        /** Reads what the log holds now. */
+        /** Reads the records that the log holds now. */
         void read() {
             for (int end = log.size(); offset < end; offset++) {
                 protocol.read(offset, log.get(offset));

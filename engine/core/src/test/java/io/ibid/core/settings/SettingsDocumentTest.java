@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/reference/settings.md and the parameters together. */
+/** Checks that docs/reference/settings.md agrees with the parameters. */
 class SettingsDocumentTest {
     private static final Path DOCUMENT = Path.of("../../docs/reference/settings.md");
 
@@ -30,7 +30,7 @@ class SettingsDocumentTest {
         boolean inTable = false;
         for (String line : Files.readAllLines(DOCUMENT)) {
             if (inTable && line.startsWith("| `")) {
-                // without what it is for
+                // The last column, the description, is not compared.
                 written.add(line.substring(0, line.lastIndexOf(" | ")));
                 assertThat(line)
                         .endsWith(" |")

@@ -14,10 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Applying is a function: the same changes give the same bytes, on every replica, however they were decided. */
+/** Applying is deterministic: the same changes give the same bytes on every replica, however they were decided. */
 class ApplyTest {
 
-    /** The change as another replica gets it: without what deciding has worked out. */
+    /** Returns the change as another replica receives it, without the data that was cached while it was decided. */
     private static Change fromTheLog(Change change) {
         return switch (change) {
             case Change.Local local -> {

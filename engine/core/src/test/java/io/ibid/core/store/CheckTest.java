@@ -39,16 +39,16 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** For each table a planted fault is found and named. */
+/** Plants a fault in each table, and expects the check to find and name it. */
 class CheckTest {
 
-    /** Of the causal part: all that is behind the value is that the document exists. */
+    /** The length of the causal part after the value, which records only that the document exists. */
     private static final int EXIST = 4;
 
     private static final long HOUR_MS = 3_600_000;
     private static final StoreId SENDER = new StoreId(7, 7);
 
-    /** A store with something in every table. */
+    /** An intact store with entries in every table. */
     private static final MemoryStorage SOUND = new MemoryStorage();
 
     private static long head;
@@ -104,7 +104,7 @@ class CheckTest {
         return check(storage);
     }
 
-    /** The test store closes its storage; a copy is open. */
+    /** Returns an open copy of the storage, because the test store closes its own. */
     private static MemoryStorage reopened() {
         return SOUND.fork();
     }
@@ -140,7 +140,7 @@ class CheckTest {
         return Keys.document(1, id(id));
     }
 
-    /** The commit that a document's record names. */
+    /** Returns the commit that a document's record names. */
     private static long commit(String id) {
         byte[] record = get(document(id));
         return new ByteReader(record, 1, record.length).varint();
@@ -186,7 +186,7 @@ class CheckTest {
         expectPut("documents", key, changed(key, 0, RecordFlags.TYPED), "does not match its causal metadata");
         expectPut("documents", key, changed(key, 0, RecordFlags.EXISTS), "does not match its causal metadata");
         byte[] tombstone = document("deleted");
-        // Another hour than the table of tombstones has.
+        // The hour differs from that in the table of tombstones.
         expectPut("documents", tombstone, changed(tombstone, 3, 1), "table of tombstones");
     }
 

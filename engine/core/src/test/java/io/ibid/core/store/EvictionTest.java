@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** EVICT, what it leaves, and the rule that no actor writes below its own events. */
+/** Tests EVICT, the stubs that it leaves, and the rule that no actor writes below its own events. */
 class EvictionTest {
 
     private static long epoch(TestStore store) {
@@ -157,9 +157,9 @@ class EvictionTest {
     }
 
     /**
-     * The story behind the rule. The author forgets what it wrote and writes again; one replica knows both lives,
-     * another only the second one. With the rule off, the second life's vector claims events that it does not have, and
-     * the two never agree.
+     * Shows why the rule exists. An author evicts a document that it wrote, and writes it again. One replica has both
+     * versions, and another only the second. Without the rule, the second version's vector claims events that it does
+     * not have, and the two replicas never converge.
      */
     @Test
     void forgetting_and_writing_again_loses_nothing_and_under_the_old_actor_it_would() {

@@ -93,7 +93,7 @@ class FeedModelTest {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Dies before a chosen write. */
+    /** A storage that crashes before a chosen write. */
     private static final class MortalStorage implements Storage {
         final MemoryStorage memory;
         int writesLeft = Integer.MAX_VALUE;
@@ -129,7 +129,7 @@ class FeedModelTest {
         public void close() {}
     }
 
-    /** What a consumer keeps, and what it is checked against. */
+    /** The state that a consumer builds, and the expected state. */
     private static final class Consumer {
         final Kind kind;
         final long createdAt;

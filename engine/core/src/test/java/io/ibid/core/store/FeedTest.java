@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The events of change feeds, their retention, and what the check and a salvage do with them. */
+/** The events of change feeds, their retention, and their treatment by the check and a salvage. */
 class FeedTest {
     private static final long LARGE = 1 << 30;
 
@@ -52,7 +52,7 @@ class FeedTest {
         store.write(FeedWork.create(store.store.head(), 1, definition(condition, retentionBytes), backfills));
     }
 
-    /** The pending events of the first feed, with single quotes. */
+    /** Returns the pending events of the first feed, with single quotes. */
     private static List<String> pending(TestStore store) {
         Image image = store.store.written().image();
         return image.feeds().read(image.snapshot(), 1, Outbox.Position.START).events().stream()

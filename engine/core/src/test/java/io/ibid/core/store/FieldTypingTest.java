@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the plain values of statements become typed fields, and what is seen of them. */
+/** How the plain values of statements become typed fields, and how queries read them. */
 class FieldTypingTest {
 
     private static final String TOKEN =

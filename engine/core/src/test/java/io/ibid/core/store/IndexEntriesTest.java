@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which entries a document has, and what a write does to them. */
+/** Which entries a document has, and how a write changes them. */
 class IndexEntriesTest {
 
     private static List<Batch.Operation> operations(TestStore store, Change change) {

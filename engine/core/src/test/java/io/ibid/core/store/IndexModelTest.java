@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Indexes through everything that happens to a store: they say what the documents say, for every statement. */
+/** Runs random histories of a store, and checks that the indexes agree with the documents for every statement. */
 @Tag("slow")
 public class IndexModelTest {
 

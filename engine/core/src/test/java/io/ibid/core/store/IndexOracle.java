@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Compares what an index gives with what a scan, a filter and a sort give. */
+/** Compares the results of an index with those of a scan, a filter and a sort. */
 final class IndexOracle {
 
     private record Expected(List<Value> keys, DocumentId id, String json) {}
@@ -37,7 +37,7 @@ final class IndexOracle {
         this.values = values;
     }
 
-    /** Some spans of all indexes under some typings, in both directions. */
+    /** Compares some spans of all indexes under some typings, in both directions. */
     void compare(Source source, int spans) {
         for (IndexShape index : source.indexes().of(TestStore.CARS)) {
             for (int i = 0; i < spans; i++) {
@@ -45,7 +45,8 @@ final class IndexOracle {
                 boolean reverse = random.nextBoolean();
                 try (IndexRows rows =
                         source.scanIndex(index, span(index), reverse, typing, Limits.of(0, Long.MAX_VALUE))) {
-                    // Whatever was read before, a cursor that is sent elsewhere gives the same as a new one.
+                    // A cursor that is moved to another span must return the same rows as a new one, whatever it has
+                    // read before.
                     for (int span = random.nextInt(1, 4); span > 0; span--) {
                         for (int steps = random.nextInt(4); steps > 0 && rows.next(); steps--) {
                             rows.id();
@@ -62,7 +63,7 @@ final class IndexOracle {
         }
     }
 
-    /** How often a cursor was sent to another span. */
+    /** Returns how often a cursor was moved to another span. */
     int resets() {
         return resets;
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Documents that an index does not have in order are sorted beside it: all of them, at a bounded cost. */
+/** Documents that an index cannot order are sorted separately: all of them, at a bounded cost. */
 public class IndexSortTest {
     private static final String ALIKE = "x".repeat(1_100);
     private static final String BY_INDEX = "SELECT _id FROM cars USE INDEX 'i' WHERE s > 'x' ORDER BY s";
@@ -146,7 +146,8 @@ public class IndexSortTest {
     }
 
     /**
-     * Keys that share beginnings of any length, and objects that a definition hides, come as they do without the index.
+     * Checks that keys with common prefixes of any length, and objects that a definition hides, are returned as without
+     * the index.
      */
     public static void compareWithScan(long seed) {
         Random random = new Random(seed);

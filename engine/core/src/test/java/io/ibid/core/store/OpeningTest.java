@@ -22,10 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A store that does not lie where it lay before continues as another one. */
+/** A store that was copied or restored continues under a new identity. */
 class OpeningTest {
 
-    /** A place of which the test says what marks it knows. */
+    /** A residence whose valid markers the test chooses. */
     private static final class Place implements Residence {
         final List<String> marks = new ArrayList<>();
         final String name;

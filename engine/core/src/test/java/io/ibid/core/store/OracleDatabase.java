@@ -12,13 +12,13 @@ import java.util.function.Function;
 public final class OracleDatabase implements AutoCloseable {
     private final TestStore store = new TestStore(1);
 
-    /** Runs a mutation in a transaction of its own; when it throws, nothing of it is written. */
+    /** Runs a mutation in a transaction of its own; if it throws, nothing is written. */
     public void transact(Consumer<Target> statement) {
         store.clock.nowMs++;
         store.transact(statement::accept);
     }
 
-    /** Reads what is published. */
+    /** Reads the published state. */
     public <T> T read(Function<Source, T> reader) {
         try (Published published = store.store.published()) {
             return reader.apply(published.source(store.settings.reading()));
@@ -34,7 +34,7 @@ public final class OracleDatabase implements AutoCloseable {
         }
     }
 
-    /** Also looks for whatever the integrity check can find. */
+    /** Runs the integrity check, and closes the store. */
     @Override
     public void close() {
         store.close();

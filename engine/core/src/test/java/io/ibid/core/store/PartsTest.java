@@ -36,7 +36,7 @@ class PartsTest {
     private static final long SMALL = 4_000;
     private static final int DOCUMENTS = 100;
 
-    /** Stops for good before the write with this number, counted from 1. */
+    /** A storage that stops permanently before the write with a given number, counted from 1. */
     private static final class StoppingStorage implements Storage {
         private final MemoryStorage storage;
         private final int stopBefore;
@@ -219,7 +219,7 @@ class PartsTest {
         assertThat(check(storage)).isEmpty();
     }
 
-    /** With the change in flight, some parts written, some not. */
+    /** Returns a storage with the change in progress: some parts are written, and some are not. */
     private static MemoryStorage halfWritten() {
         for (int stopBefore = 1; ; stopBefore++) {
             MemoryStorage storage = filled();

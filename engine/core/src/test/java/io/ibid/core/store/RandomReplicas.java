@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** A few replicas of one document that write and merge at random: documents with all that documents can have. */
+/** A few replicas of one document that write and merge at random, so that their documents use every feature. */
 public final class RandomReplicas {
 
     private static final List<String> NAMES = List.of("a", "b", "c", "m", "Ωmega", "𐐷x", "");

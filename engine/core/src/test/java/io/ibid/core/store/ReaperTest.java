@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Forgetting: what goes, when, and what must stay. Every test ends with an integrity check. */
+/** Tests purging: which entries are removed, when, and which must stay. Every test ends with an integrity check. */
 class ReaperTest {
     private static final long HOUR_MS = 3_600_000;
     private static final long TTL_MS = 168 * HOUR_MS;
@@ -34,9 +34,9 @@ class ReaperTest {
         return reaper.reaped();
     }
 
-    /** Whether tombstones of cars were forgotten that are newer than the commit. */
+    /** Returns whether tombstones of cars that are newer than the commit were purged. */
     private static boolean hasReapedSince(TestStore store, long commit) {
-        // What makes no commit is published with the next one.
+        // A change that makes no commit is published with the next commit.
         store.upsert("{\"_id\":\"next\"}");
         try (Published published = store.store.published()) {
             return published.reapedSince(commit, null).contains(CARS);

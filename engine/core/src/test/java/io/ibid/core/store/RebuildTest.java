@@ -33,7 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rebuild derives what the store itself would have written, and makes a sound store of any remains. */
+/**
+ * A rebuild derives the entries that the store itself would have written, and makes a consistent store from any
+ * surviving data.
+ */
 class RebuildTest {
     private final TestStore store = new TestStore(1);
     private final List<String> losses = new ArrayList<>();

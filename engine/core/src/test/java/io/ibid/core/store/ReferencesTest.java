@@ -11,7 +11,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Keys;
 import org.junit.jupiter.api.Test;
 
-/** Which documents refer to which content, as documents come, change and go. */
+/** Tests which documents refer to which blob as documents are inserted, changed and removed. */
 class ReferencesTest {
     private static final AttachmentId CAT = AttachmentId.ofContent(new byte[32], 1);
     private static final AttachmentId DOG = AttachmentId.ofContent(new byte[32], 2);

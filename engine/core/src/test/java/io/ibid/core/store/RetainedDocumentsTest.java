@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What EVICT keeps in the store of changes that no remote peer has yet. */
+/** Tests how EVICT retains changes that no remote peer has yet. */
 class RetainedDocumentsTest {
     private final TestStore store = new TestStore(1);
     private long deliveredUpTo;
@@ -213,8 +213,8 @@ class RetainedDocumentsTest {
     }
 
     /**
-     * The witness is a remote peer that gets every committed state at once: the store must be able to give it as much
-     * at the end.
+     * The witness is a remote peer that gets every committed state at once. At the end, the store must be able to
+     * deliver the same data.
      */
     @ParameterizedTest
     @Tag("slow")

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A transaction that is larger than memory: nobody notices. */
+/** A transaction that is larger than memory gives the same results as a small one. */
 class SpillTest {
 
     private final MemoryStorage scratch = new MemoryStorage();
@@ -37,7 +37,7 @@ class SpillTest {
         scratch.close();
     }
 
-    /** Everything but the numbers in dictionaries, which are in the order of first use. */
+    /** Returns the store's content without the numbers in dictionaries, which depend on the order of first use. */
     private static List<String> content(TestStore store) {
         List<String> content = new ArrayList<>();
         for (String collection : List.of(CARS, "dogs")) {

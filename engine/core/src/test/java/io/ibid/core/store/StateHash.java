@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What replicas that have applied the same changes must agree on: everything but what is per node. */
+/** The state on which replicas that have applied the same changes must agree: everything except per-node entries. */
 final class StateHash {
 
     private StateHash() {}
 
-    /** The entries in which two stores differ, in hexadecimal; empty when their states are equal. */
+    /** Returns the entries in which two stores differ, in hexadecimal; empty when their states are equal. */
     static List<String> difference(MemoryStorage one, MemoryStorage other) {
         TreeMap<String, String> first = of(one);
         TreeMap<String, String> second = of(other);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Statements on the real store: what they mean for typed fields, in both modes. */
+/** Runs statements on the real store, and checks their effect on typed fields in both modes. */
 class StatementTest {
     private static final String TOKEN =
             "{\"id\":\"EA0123456789012345678901234567890123456789abcd\",\"len\":3,\"metadata\":{\"name\":\"x.jpg\"}}";
@@ -29,7 +29,7 @@ class StatementTest {
         store.close();
     }
 
-    /** Runs a statement in a transaction of its own; its rows, or the ids it wrote, as JSON lines. */
+    /** Runs a statement in a transaction of its own, and returns its rows, or the ids that it wrote, as JSON lines. */
     private String run(String text, String arguments) {
         StringBuilder answer = new StringBuilder();
         Statement statement = Statement.prepare(text, options);
@@ -61,7 +61,7 @@ class StatementTest {
         return error.getMessage().lines().findFirst().orElseThrow();
     }
 
-    /** The document {@code x} without its id. */
+    /** Returns the document {@code x} without its id. */
     private String x() {
         return run("SELECT c.*, MISSING _id FROM c WHERE _id = 'x'");
     }

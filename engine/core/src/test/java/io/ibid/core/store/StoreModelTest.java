@@ -26,10 +26,10 @@ import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The store against models that are simple enough to be right. */
+/** Compares the store with simple models. */
 class StoreModelTest {
 
-    /** Registers only, so that a map of JSON documents is a model. */
+    /** Uses only registers, so that a map of JSON documents is a model. */
     @Test
     @Tag("slow")
     void a_store_is_a_map_of_documents_through_restarts() {
@@ -110,8 +110,8 @@ class StoreModelTest {
     }
 
     /**
-     * Three stores write everything there is and exchange units by commit, with restarts between: equal vectors, equal
-     * documents.
+     * Three stores make every kind of write and exchange units by commit, with restarts in between. Equal vectors must
+     * mean equal documents.
      */
     @Test
     @Tag("slow")
@@ -154,7 +154,7 @@ class StoreModelTest {
         TestUnit unit = TestUnit.since(sender, tokens[from][to]);
         Proposal proposal = receiver.store.head().unit(unit);
         if (proposal instanceof Need need) {
-            // Evictions make floors fail; the sender sends these whole.
+            // Evictions make floor checks fail, and the sender then sends these documents in full.
             TestUnit again = TestUnit.since(sender, tokens[from][to]);
             for (Need.Document document : need.documents()) {
                 Document whole = sender.store.head().record(document.key()).document();

@@ -37,7 +37,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Opening, commits, what is published when. */
+/** Tests opening, commits and the time at which they are published. */
 class StoreTest {
 
     private static Store open(MemoryStorage storage, int device) {

@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory with a clock that the test moves, and the turn always free. */
+/** An in-memory store with a clock that the test moves. Its write lock is always free. */
 public final class TestStore implements AutoCloseable {
 
     static final String CARS = "cars";
@@ -116,7 +116,7 @@ public final class TestStore implements AutoCloseable {
 
     // ---- writing
 
-    /** One transaction; its commit id, or the head's when it wrote nothing. */
+    /** Runs one transaction, and returns its commit id, or the head's if it wrote nothing. */
     long transact(Consumer<Transaction> statements) {
         Transaction transaction = store.head().transaction(settings);
         statements.accept(transaction);
@@ -134,7 +134,7 @@ public final class TestStore implements AutoCloseable {
         return store.head().commitId();
     }
 
-    /** INSERT of a JSON document into cars, upserting. */
+    /** Upserts a JSON document into cars. */
     public long upsert(String json) {
         return transact(tx -> tx.insert(CARS, struct(json), Typing.FLEXIBLE, Target.Conflict.UPDATE, false));
     }
@@ -167,7 +167,10 @@ public final class TestStore implements AutoCloseable {
         write(IndexWork.drop(store.head(), CARS, name, false));
     }
 
-    /** Does so many steps of what is unfinished, each over so many documents; whether anything was. */
+    /**
+     * Runs up to this many steps of unfinished index work, each over this many documents. Returns whether there was
+     * any.
+     */
     boolean work(int steps, int documents) {
         for (int i = 0; i < steps; i++) {
             Change change = IndexWork.next(store.head(), documents);
@@ -193,17 +196,17 @@ public final class TestStore implements AutoCloseable {
 
     // ---- reading
 
-    /** The author of the first epoch. */
+    /** Returns the author of the first epoch. */
     Author author() {
         return store.head().author(0);
     }
 
-    /** The actor under which this opening writes as an author. */
+    /** Returns the actor under which this opening writes as an author. */
     Actor actor(Author author) {
         return author.actor(store.head().opening());
     }
 
-    /** The JSON of a document of cars, as an undeclared SELECT shows it; null when it is not visible. */
+    /** Returns the JSON of a document of cars, as an undeclared SELECT shows it; null when it is not visible. */
     @Nullable
     String read(String id) {
         return read(id, Typing.FLEXIBLE);
@@ -275,14 +278,14 @@ public final class TestStore implements AutoCloseable {
         return (Value.Struct) Json.parse(json);
     }
 
-    /** What the integrity check has to say. */
+    /** Returns the findings of the integrity check. */
     List<Finding> check() {
         try (Snapshot snapshot = storage.snapshot()) {
             return Check.run(snapshot);
         }
     }
 
-    /** Every test ends with a store without findings. */
+    /** Asserts that the integrity check finds nothing, and closes the store. */
     @Override
     public void close() {
         store.close();

@@ -49,7 +49,10 @@ final class TestUnit implements IncomingUnit {
         return this;
     }
 
-    /** Everything that changed at the sender since its commit, as deltas for one who had everything then. */
+    /**
+     * Returns all changes at the sender since the commit, as deltas for a receiver that had everything up to that
+     * commit.
+     */
     static TestUnit since(TestStore from, long commit) {
         TestUnit unit = new TestUnit(from.store.storeId());
         try (Published published = from.store.published();
@@ -66,7 +69,7 @@ final class TestUnit implements IncomingUnit {
         return unit;
     }
 
-    /** Gives the receiver all that the sender has. */
+    /** Sends all of the sender's documents to the receiver. */
     static long pull(TestStore to, TestStore from) {
         return pull(to, since(from, 0));
     }

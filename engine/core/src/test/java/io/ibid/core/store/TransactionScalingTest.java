@@ -77,7 +77,7 @@ class TransactionScalingTest {
         void run(TestStore store);
     }
 
-    /** The bytes that the work allocates on a store with so many documents and an index. */
+    /** Returns the bytes that the work allocates on a store with so many documents and an index. */
     private static long withDocuments(int count, long keptBytes, Work work) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (MemoryStorage scratch = new MemoryStorage();

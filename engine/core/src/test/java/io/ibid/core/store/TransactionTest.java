@@ -32,7 +32,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** UPDATE, DELETE and EVICT as statements see them, and what makes several statements one transaction. */
+/** Tests UPDATE, DELETE and EVICT as statements see them, and transactions of several statements. */
 class TransactionTest {
 
     private final TestStore store = new TestStore(1);
@@ -173,7 +173,7 @@ class TransactionTest {
         }
     }
 
-    /** The ids of a scan, which gives them the other way round when it is read backwards. */
+    /** Returns the ids of a scan, and checks that a reverse scan returns them in the opposite order. */
     private static String ids(Source source, Span span) {
         List<String> forwards = new ArrayList<>();
         List<String> backwards = new ArrayList<>();

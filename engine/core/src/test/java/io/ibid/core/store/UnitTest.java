@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Units of other stores: decided whole, applied whole. */
+/** Units from other stores are decided and applied atomically. */
 class UnitTest {
 
     private final TestStore sender = new TestStore(1);
@@ -173,7 +173,7 @@ class UnitTest {
         assertThat(store.store.head().unit(unit)).isInstanceOf(Need.class);
     }
 
-    /** What came before a document was asked for again builds on what was not here. */
+    /** Deltas that arrived before a document was requested again build on state that this store lacked. */
     @Test
     void a_gap_that_a_later_delta_fills_is_none() {
         sender.upsert("{\"_id\":\"a\",\"x\":1}");
@@ -239,7 +239,7 @@ class UnitTest {
         assertThat(store.changes(0)).extracting(ChangeEntry::origin).containsOnlyNulls();
     }
 
-    // ---- what is taken
+    // ---- accepted documents
 
     private Reception reception(Reception.Interest interest) {
         return new Reception() {
@@ -306,7 +306,7 @@ class UnitTest {
         assertThat(store.read("a")).isEqualTo("{\"_id\":\"a\",\"tenant\":\"mine\"}");
     }
 
-    /** The sender takes an acknowledged digest as proof of delivery, and releases its evicted copy. */
+    /** The sender treats an acknowledged digest as proof of delivery, and releases its evicted copy. */
     @Test
     void a_digest_of_a_dropped_document_is_not_acknowledged_although_the_unit_carries_the_document() {
         sender.upsert("{\"_id\":\"a\",\"tenant\":\"other\"}");

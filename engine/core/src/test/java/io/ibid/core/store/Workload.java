@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** Random statements on few documents and fields, so that they meet. */
+/** Random statements on few documents and fields, so that they conflict. */
 final class Workload {
 
     private static final List<String> VALUES =
@@ -33,7 +33,7 @@ final class Workload {
         return "d" + random.nextInt(6);
     }
 
-    /** One to four statements. */
+    /** Runs one to four statements. */
     void transaction(Transaction tx) {
         for (int i = random.nextInt(4); i >= 0; i--) {
             statement(tx, document());

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 class QueryThresholdTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 24;
 
-    /** These need an open database. {@code ReadMemoryTest} of the peer module crosses them. */
+    /** These need an open database. {@code ReadMemoryTest} of the JVM host crosses them. */
     private static final Set<QueryThreshold> OF_THE_RUNTIME = EnumSet.of(
             QueryThreshold.CACHED_STATEMENT_CHARS,
             QueryThreshold.REQUEST_TEXT_CHARS,
@@ -161,7 +161,9 @@ class QueryThresholdTest {
         }
     }
 
-    /** The first statement just fits, and the second is refused with the limit named. */
+    /**
+     * Asserts that the first statement just fits, and that the second is rejected with an error that names the limit.
+     */
     private void assertLimit(QueryThreshold limit, long value, String within, String beyond) {
         try (Tuning.Scope scope = with(limit, value)) {
             assertThat(dql.run(within)).isNotEmpty();

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * RocksDB rewrites its files in the background, and meets damage there that no reader has asked for. Then it takes no
- * writes any more, at no fault of the writer that is told.
+ * RocksDB rewrites its files in the background, and finds damage there that no reader has touched. It then rejects all
+ * writes, so the error reaches a writer that did not cause it.
  */
 @Tag("slow")
 class DamageInBackgroundTest {
@@ -72,7 +72,10 @@ class DamageInBackgroundTest {
         throw new AssertionError("the damage was not met");
     }
 
-    /** Keys all over the key space, so that every file overlaps every other and none can be moved unread. */
+    /**
+     * Returns a batch with keys all over the key space, so that every file overlaps every other and none can be moved
+     * unread.
+     */
     private static Batch batch(int number) {
         Batch batch = new Batch();
         Random random = new Random(number);
@@ -96,7 +99,7 @@ class DamageInBackgroundTest {
         }
     }
 
-    /** In the middle, where the documents are; what is read at opening stands at the end. */
+    /** Damages the middle of the file, where the documents are. The blocks that are read at opening are at the end. */
     private static void damage(Path file) throws IOException {
         byte[] content = Files.readAllBytes(file);
         content[content.length / 3] ^= 1;

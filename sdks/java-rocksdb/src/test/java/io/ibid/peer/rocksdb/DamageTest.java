@@ -29,8 +29,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * What a store makes of files that are not as they were written: refuse by name, or lose nothing. The logs here are
- * RocksDB's own, which earlier versions have written; those of today are tested with the journal.
+ * A store with damaged files must either fail with an error that names the file, or lose nothing. The logs here are
+ * RocksDB's own, which earlier versions wrote. The current journal has its own tests.
  */
 final class DamageTest {
 
@@ -157,7 +157,7 @@ final class DamageTest {
                 .hasMessageContaining("the disk is full");
     }
 
-    /** Tables are mapped into memory, where reading behind the end of a file would end the process. */
+    /** Tables are mapped into memory, where reading beyond the end of a file would end the process. */
     @Test
     void a_table_file_that_was_cut_off_is_refused_by_name() throws IOException {
         writeFlushed();
@@ -174,7 +174,7 @@ final class DamageTest {
         flipEverywhere(file(original, "MANIFEST"), 100);
     }
 
-    /** RocksDB would take it for an older state of the store, and delete the tables that it does not name. */
+    /** RocksDB would mistake it for an older state of the store, and delete the tables that it does not name. */
     @Test
     void a_manifest_that_was_cut_off_is_refused_by_name() throws IOException {
         writeFlushed();
@@ -240,7 +240,7 @@ final class DamageTest {
                 .hasMessageContaining(file.getFileName().toString());
     }
 
-    /** Entries found by point reads and by a scan, which must agree, and whose content must be right. */
+    /** Returns the number of entries that point reads and a scan find. They must agree, and have the right content. */
     private int entriesFound() {
         try (Storage storage = new RocksStorage(damaged, Profile.SMALL);
                 Snapshot snapshot = storage.snapshot()) {
@@ -344,7 +344,7 @@ final class DamageTest {
                 .orElseThrow();
     }
 
-    /** Where each batch begins: its first record, and not the rest of one that crosses a block. */
+    /** Returns the offset of each batch's first record, and skips continuations in later blocks. */
     private static List<Integer> recordStarts(byte[] log) {
         List<Integer> starts = new ArrayList<>();
         int position = 0;

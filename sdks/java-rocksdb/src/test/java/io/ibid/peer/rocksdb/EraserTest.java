@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A removed value leaves the SST files and the journal when it is erased. */
+/** A removed value disappears from the SST files and the journal when it is erased. */
 @Tag("slow")
 class EraserTest {
     private static final String SECRET = "the text of a forbidden document";
@@ -67,7 +67,7 @@ class EraserTest {
         assertThat(holdsSecret("")).isFalse();
     }
 
-    /** True also while files come and go. */
+    /** Returns whether a file contains the secret. Tolerates files that are created and deleted meanwhile. */
     private boolean holdsSecret(String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file :

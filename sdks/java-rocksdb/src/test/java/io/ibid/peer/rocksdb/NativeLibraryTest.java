@@ -94,7 +94,7 @@ final class NativeLibraryTest {
         }
     }
 
-    /** The only file in the directory. */
+    /** Returns the only file in the directory. */
     private static Path library(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> found =

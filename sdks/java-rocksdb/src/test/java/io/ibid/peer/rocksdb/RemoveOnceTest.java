@@ -28,8 +28,8 @@ final class RemoveOnceTest {
     Path folder;
 
     /**
-     * One document that is changed all the time leaves that many removed entries at the front of the change index. What
-     * that costs is for the benchmark {@code store/resume-after-updates} to say.
+     * One document that is changed all the time leaves that many removed entries at the front of the change index. The
+     * benchmark {@code store/resume-after-updates} measures the cost.
      */
     @Test
     void a_seek_does_not_step_over_the_places_that_an_entry_has_left() throws RocksDBException {
@@ -54,7 +54,7 @@ final class RemoveOnceTest {
         }
     }
 
-    /** How many removed entries RocksDB looks at before it finds the one that is left. */
+    /** Returns how many removed entries RocksDB skips before it finds the remaining one. */
     private static long stepsOfSeek(Path directory, boolean once) throws RocksDBException {
         try (RocksStorage storage = new RocksStorage(directory, Profile.SMALL)) {
             move(storage, MOVES, once);

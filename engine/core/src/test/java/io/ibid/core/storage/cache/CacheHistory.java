@@ -18,11 +18,11 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Writes, snapshots and scans in any order, each snapshot beside a copy of the map. */
+/** Runs writes, snapshots and scans in random order, and compares each snapshot with a copy of a map. */
 public final class CacheHistory {
     private static final byte TABLE = 'D';
 
-    /** Small enough that pages must go, large enough that all stay, and in between. */
+    /** Cache sizes: one that forces evictions, one that holds all pages, and one in between. */
     private static final long[] SIZES = {4_000, 20_000, 1_000_000};
 
     private final Random random;
@@ -51,7 +51,7 @@ public final class CacheHistory {
         keys = 1 << (3 + random.nextInt(8));
     }
 
-    /** The account of a cache that may grow to this size. */
+    /** Returns the account of a cache that may grow to this size. */
     static MemoryAccount allowing(long bytes) {
         return MemoryAccounts.ofHeap(32 * bytes).of(MemoryUse.PAGE_CACHE);
     }
@@ -94,7 +94,7 @@ public final class CacheHistory {
         storage.write(batch);
     }
 
-    /** Mostly small, and now and then larger than a page, or than an overgrown one. */
+    /** Returns a length that is mostly small, and sometimes larger than a page or than an overgrown page. */
     private int valueLength() {
         return random.nextInt(200) == 0 ? random.nextInt(1 << (10 + random.nextInt(9))) : random.nextInt(100);
     }

@@ -5,7 +5,7 @@ import io.ibid.core.storage.Snapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Counts looks and scans. */
+/** Counts lookups and scans. */
 final class CountingStorage extends SeenStorage {
     private final AtomicInteger reads;
 

@@ -7,7 +7,7 @@ import io.ibid.core.storage.Snapshot;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** No scan gets over one of the keys. */
+/** A storage in which every scan fails when it reaches a certain key. */
 final class DamagedStorage extends SeenStorage {
     private final byte[] damaged;
 

@@ -7,7 +7,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
-/** A storage whose snapshots are looked at through something. */
+/** A storage that wraps the snapshots of another one. */
 abstract class SeenStorage implements Storage {
     private final MemoryStorage storage = new MemoryStorage();
 

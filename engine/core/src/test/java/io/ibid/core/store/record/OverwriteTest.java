@@ -22,7 +22,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The kernel is the judge: whatever is overwritten without cells must have the bytes that it has with them. */
+/**
+ * The CRDT kernel is the oracle: a record that is overwritten without decoding its cells must have the same bytes as
+ * one that the kernel writes.
+ */
 class OverwriteTest {
     private static final DocumentKey KEY = TestStore.key("x");
 
@@ -65,7 +68,7 @@ class OverwriteTest {
         assertThat(declined).isGreaterThan(200);
     }
 
-    /** So many transactions of two statements each. */
+    /** Runs this many transactions of two statements each. */
     private void update(Record first, int transactions) {
         Record record = first;
         for (int i = 0; i < transactions; i++) {

@@ -246,7 +246,7 @@ class RecordTest {
         return fields.build();
     }
 
-    /** What a statement sees, worked out from the reading by the words of the specification. */
+    /** The value that a statement sees, derived from the reading as the specification describes it. */
     private static final class Seen {
         static Value.Struct of(Document document, Typing typing) {
             return branch(document.reading().root(), Path.ROOT, typing);

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that can lose power. Then each sector that was written since its file was last forced is there or not, by
- * the seed; a file may be shorter, and files that were made or deleted since the directory was last forced may be
- * missing or back.
+ * A directory that can lose power. The seed then decides which of the sectors written since their file's last fsync
+ * survive. A file may become shorter, and files that were created or deleted since the directory's last fsync may be
+ * missing or reappear.
  */
 final class FrailFolder implements Folder {
 
@@ -24,7 +24,7 @@ final class FrailFolder implements Folder {
     private final Random random;
     private final Map<String, Content> files = new TreeMap<>();
     private Map<String, Content> listed = new TreeMap<>();
-    /** After so many bytes more, writes fail half way. */
+    /** The free space. A write that exceeds it fails halfway. */
     long room = Long.MAX_VALUE;
     /** Thrown by the next write. */
     @Nullable
@@ -40,7 +40,7 @@ final class FrailFolder implements Folder {
         this.random = random;
     }
 
-    /** What is in a file, and what is certain to be. */
+    /** A file's current content, and the part that is certain to be on disk. */
     static final class Content {
         byte[] now = new byte[0];
         byte[] certain = new byte[0];
@@ -110,7 +110,7 @@ final class FrailFolder implements Folder {
         listed = new TreeMap<>(files);
     }
 
-    /** It claims room that it may not have, as a disk with quotas does. */
+    /** Reports space that the folder may not have, as a disk with quotas does. */
     @Override
     public long freeBytes() {
         return Long.MAX_VALUE;

@@ -80,7 +80,7 @@ class JournalTest {
         }
     }
 
-    /** Returns how many entries are certain to survive. The disk fills up, fails to fsync and gets room again. */
+    /** Returns how many entries are certain to survive. The disk fills up, fails to fsync and regains space. */
     private static int work(Notebook notebook, FrailFolder folder, Random random) throws IOException {
         int synced = 0;
         for (int steps = random.nextInt(60); steps > 0; steps--) {
@@ -294,7 +294,7 @@ class JournalTest {
         }
     }
 
-    /** A folder with so many entries of less than a block, each synced by itself. */
+    /** Returns a folder with so many entries of less than a block, each synced by itself. */
     private static FrailFolder groups(int count, long fileBytes) throws IOException {
         FrailFolder folder = new FrailFolder(new Random(1));
         Notebook notebook = new Notebook(folder, fileBytes);

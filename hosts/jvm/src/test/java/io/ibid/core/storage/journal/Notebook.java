@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/**
- * What a storage does with a journal: it keeps entries in memory, from where they get to a safe place sooner or later.
- */
+/** A minimal owner of a journal. It keeps entries in memory, and flushes them to durable storage sooner or later. */
 final class Notebook implements Journal.Owner, Journal.Lengths {
 
     private record Line(int number, long position) {}
@@ -20,7 +18,7 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
     private final Folder folder;
     private final long fileBytes;
     private final List<Line> lines = new ArrayList<>();
-    /** How many of them, and up to which position, a power cut leaves. */
+    /** The number of flushed entries and their end position, which survive a power cut. */
     private int safe;
 
     private final Map<String, Long> lengths = new TreeMap<>();
@@ -54,7 +52,7 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
         journal.append(entry, position -> record(number, position));
     }
 
-    /** Some of the entries get to the safe place, as it happens now and then. */
+    /** Flushes some of the entries, as a storage does from time to time. */
     void settleSome(Random random) {
         int more = random.nextInt(lines.size() - safe + 1);
         if (more > 0) {
@@ -110,12 +108,12 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
         journal.clear();
     }
 
-    /** The process is gone, and with it what is in memory only. */
+    /** Simulates the end of the process, which loses the entries that are only in memory. */
     void remove() {
         lines.subList(safe, lines.size()).clear();
     }
 
-    /** How many entries there are: the first ones, each once. */
+    /** Returns the number of entries, which must be a prefix of those written, without duplicates. */
     int size() {
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).number != i) {

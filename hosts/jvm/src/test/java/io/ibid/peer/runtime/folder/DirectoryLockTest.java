@@ -147,7 +147,7 @@ final class DirectoryLockTest {
         }
     }
 
-    /** What another process says when it tries. */
+    /** Returns the output of another process that tries to lock the directory. */
     private static String lockInChild(Path directory) throws IOException, InterruptedException {
         return Command.java(Child.class, "-XX:TieredStopAtLevel=1")
                 .arguments(directory)

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder knows itself again, and its copies do not. */
+/** A folder recognizes its own marker, and a copy does not. */
 class FolderResidenceTest {
 
     @TempDir

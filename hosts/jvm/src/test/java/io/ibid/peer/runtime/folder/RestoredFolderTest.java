@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backups that are put back and folders that are copied, with real files: nothing that others have is lost, nothing
- * written is dropped.
+ * Restores backups and copies folders, with real files. No data that other peers have is lost, and no write is dropped.
  */
 class RestoredFolderTest {
     private static final String LOOPBACK = "127.0.0.1:0";
@@ -103,7 +102,7 @@ class RestoredFolderTest {
         assertThat(storeId(folder())).isNotEqualTo(first);
     }
 
-    /** RocksDB would make a new one, and everything would be gone without a word. */
+    /** RocksDB would create a new store, and all data would be lost silently. */
     @Test
     void a_folder_whose_store_is_gone_is_refused() throws IOException {
         OpenDatabase database = open(folder());
@@ -143,7 +142,8 @@ class RestoredFolderTest {
             copy(backup, folder());
             try (OpenDatabase one = open(folder())) {
                 assertThat(rows(one)).hasSize(2);
-                // Written before anybody could tell it of what it has forgotten; the same number of commits as then.
+                // This write comes before any peer could reveal the rollback, and restores the earlier number of
+                // commits.
                 execute(one, "UPDATE c SET n = 3 WHERE _id = 'kept'");
                 execute(one, "UPDATE c SET k = 'written after' WHERE _id = 'both'");
                 execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'new', 'n': 3})");
@@ -197,7 +197,7 @@ class RestoredFolderTest {
         copy(folder(), copy);
         try (OpenDatabase middle = open(null)) {
             middle.sync().start(List.of(LOOPBACK), List.of());
-            // One after the other, for a device key has one link to a remote peer.
+            // The folders sync one after the other, because a device key has only one link to a remote peer.
             for (Path folder : List.of(folder(), copy)) {
                 try (OpenDatabase one = open(folder)) {
                     execute(one, "UPDATE c SET " + (folder.equals(copy) ? "x" : "y") + " = 1, n = n + 1");

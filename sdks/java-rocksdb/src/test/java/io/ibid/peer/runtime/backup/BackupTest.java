@@ -174,7 +174,7 @@ class BackupTest {
         assertRefused("{\"_id\":1}\n".getBytes(ISO_8859_1), "not a backup", "ibid import");
     }
 
-    /** The fixture with the names and contents of its entries edited, and a checksum that fits. */
+    /** Returns the fixture with the names and contents of its entries edited, and a checksum that fits. */
     private static byte[] edited(UnaryOperator<String> edit) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ChecksumOutput checksum = new ChecksumOutput(bytes);

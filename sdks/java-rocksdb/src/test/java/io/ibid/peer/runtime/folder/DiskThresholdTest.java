@@ -46,7 +46,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real storage against a map, under tiny thresholds, and both sides of each {@link DiskThreshold}. */
+/**
+ * Compares the real storage with a map, under tiny thresholds, and reaches both sides of each {@link DiskThreshold}.
+ */
 @Tag("slow")
 class DiskThresholdTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 100 : 6;
@@ -85,7 +87,7 @@ class DiskThresholdTest {
         return tuning;
     }
 
-    /** Three lives, each of which ends in a clean close or in a crash. */
+    /** Runs three openings, each of which ends in a clean close or in a crash. */
     private static void liveThrough(Path root, Random random) throws Exception {
         SortedMap<Integer, byte[]> model = new TreeMap<>();
         Path directory = root.resolve("first");
@@ -122,7 +124,7 @@ class DiskThresholdTest {
         }
     }
 
-    /** As a bulk write, if the storage offers one. */
+    /** Writes the batch, as a bulk write if the storage offers one. */
     private static void write(Storage storage, Batch batch) {
         Batch rest = new Batch();
         try (BulkWrite bulk = storage.startBulkWrite(batch.bytes())) {

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write is confirmed only into the folder that was opened. Windows lets nobody remove or rename open files. */
+/**
+ * A write is confirmed only into the folder that was opened. Windows does not allow open files to be removed or
+ * renamed.
+ */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 @ParameterizedClass

@@ -10,7 +10,7 @@ public enum FolderKind {
     SORTED_FILES,
     ENCRYPTED;
 
-    /** Of the database {@code shop} on a device. */
+    /** Returns the options of the database {@code shop} on a device. */
     public DatabaseOptions options(Path folder) {
         return chosenIn(DatabaseOptions.peer(folder, "shop"));
     }

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/** What the tests of real folders share. */
+/** Helpers for the tests of real folders. */
 final class Folders {
     private Folders() {}
 
-    /** The rows of a statement, as JSON. */
+    /** Returns the rows of a statement, as JSON. */
     static List<String> run(OpenDatabase database, String statement) {
         return run(database, statement, Value.Struct.EMPTY);
     }
@@ -43,7 +43,7 @@ final class Folders {
         }
     }
 
-    /** The size of a tree whose files may come and go meanwhile. */
+    /** Returns the size of a tree whose files may come and go meanwhile. */
     static long bytes(Path path) {
         File[] children = path.toFile().listFiles();
         return children == null
@@ -51,12 +51,12 @@ final class Folders {
                 : Stream.of(children).mapToLong(child -> bytes(child.toPath())).sum();
     }
 
-    /** The reserve is no data. */
+    /** Waits until the folder has at most this size, not counting the reserve file. */
     static void awaitAtMost(Path folder, long bytes) {
         Wait.until(() -> bytes(folder) - bytes(folder.resolve("ibid_reserve")), size -> size <= bytes);
     }
 
-    /** The copy of an open, idle folder is what a killed process leaves. */
+    /** Copies a folder. The copy of an open, idle folder equals the files that a killed process leaves. */
     static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {

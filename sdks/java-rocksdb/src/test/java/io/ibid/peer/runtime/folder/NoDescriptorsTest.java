@@ -51,7 +51,7 @@ class NoDescriptorsTest {
                 write(directory.durable());
                 // Loading a class from a directory takes a descriptor too.
                 System.out.println(List.of(ErrorCode.STORE_BACKEND, IbidException.class));
-                // A changed directory makes its guards look at the files.
+                // A changed directory makes its guards check the files.
                 Files.createFile(directory.path().resolve("ditto_store/other"));
                 Path other = Files.createFile(directory.path().resolve("other"));
                 List<FileInputStream> held = takeAllDescriptors(other);

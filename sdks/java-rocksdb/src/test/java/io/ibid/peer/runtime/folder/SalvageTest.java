@@ -38,7 +38,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each kind of damage is reported, and a salvage leaves a whole store with all that was readable. */
+/** Each kind of damage is reported, and a salvage leaves a consistent store with all readable data. */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)
@@ -70,7 +70,7 @@ class SalvageTest {
         }
     }
 
-    /** Salvages, and asserts that the result is whole and that every old file is kept. */
+    /** Salvages, and asserts that the result is consistent and that every old file is kept. */
     private Salvage.Outcome salvage() throws IOException {
         SortedMap<String, Integer> before = fingerprints(store());
         Salvage.Outcome outcome = Salvage.run(DatabaseOptions.peer(folder(), ID));
@@ -120,7 +120,7 @@ class SalvageTest {
 
     // ---- the journal
 
-    /** Leaves what a process leaves that is killed after 100 inserts, and returns its journal. */
+    /** Leaves the files of a process that is killed after 100 inserts, and returns its journal. */
     private Path killedAfterInserts() throws IOException {
         try (OpenDatabase database = open(temporary.resolve("running"))) {
             for (int i = 0; i < 100; i++) {
@@ -203,7 +203,7 @@ class SalvageTest {
         return files(store(), kind == StoreKind.ROCKSDB ? ".sst" : ".table");
     }
 
-    /** 300 documents of 1 kB with an index, in one table, which is returned. */
+    /** Writes 300 documents of 1 kB with an index into one table, and returns that table. */
     private Path closedWithOneTable() throws IOException {
         try (OpenDatabase database = open(folder())) {
             Folders.run(database, "CREATE INDEX by_n ON c (n)");
@@ -234,8 +234,8 @@ class SalvageTest {
     }
 
     /**
-     * Ten documents of 50 kB, and a newer table that overwrites the first. Damages the older table at the value of one
-     * of them.
+     * Writes ten documents of 50 kB, and a newer table that overwrites the first. Damages the older table at the value
+     * of one of them.
      */
     private Path closedWithDamagedValueOf(int id) throws IOException {
         try (OpenDatabase database = open(folder())) {
@@ -321,7 +321,7 @@ class SalvageTest {
         assertThat(outcome.losses().getLast()).contains("rescued-1.jsonl");
     }
 
-    /** Two tables, of which the second one updates, deletes and evicts. Returns the rows at the end. */
+    /** Writes two tables, of which the second one updates, deletes and evicts. Returns the rows at the end. */
     private List<String> closedWithTwoTables() throws Exception {
         closedWithOneTable();
         if (kind == StoreKind.ROCKSDB) { // it merges two new files at once; a third one stays beside the result

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A device repairs its own store, delivers what is intact, lists what is not, and ends equal to its server. */
+/** A device repairs its own store, delivers the intact documents, lists the lost ones, and ends equal to its server. */
 @Tag("slow")
 @ParameterizedClass
 @MethodSource("kinds")
@@ -69,12 +69,15 @@ class SelfSalvageTest {
         till.close();
     }
 
-    /** As for a large store, whose damage is only met while it runs. */
+    /** Turns off the verification at opening, as for a large store, whose damage is found only while it runs. */
     private static Tuning.Scope withoutVerification() {
         return Tuning.production().with(DiskThreshold.VERIFIED_STORE_BYTES, 0).install();
     }
 
-    /** Each of the first orders is on the server or listed, and later ones arrive too. Returns how many are listed. */
+    /**
+     * Asserts that each of the first orders is on the server or listed as lost, and that later ones arrive too. Returns
+     * how many are listed.
+     */
     private int assertDeliveredOrListed(int orders) {
         till.connect();
         till.awaitEqual();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The marker and the wrapped data key, damaged. */
+/** Tests damage to the marker and to the wrapped data key. */
 @Tag("slow")
 class SmallFilesTest {
     @TempDir

@@ -37,7 +37,7 @@ final class StoreKillTest {
     /** Each round reads all batches of the folder. */
     private static final int ROUNDS_PER_FOLDER = 20;
 
-    /** So much that some of it gets to files of its own now and then, and must not be replayed. */
+    /** Values are large enough that some are flushed to table files now and then, and must not be replayed. */
     private static final int VALUE_BYTES = 2_000;
 
     @TempDir
@@ -101,7 +101,7 @@ final class StoreKillTest {
         }
     }
 
-    /** Returns the newest batch that the child said to be durable. */
+    /** Returns the newest batch that the child reported as durable. */
     private int writeUntilKilled(Setup setup, int round, int millis) throws IOException, InterruptedException {
         Process child = Command.java(Writer.class, "-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
                 .arguments(folder, setup, round)
@@ -118,7 +118,7 @@ final class StoreKillTest {
                 if (end == Long.MAX_VALUE) {
                     end = System.nanoTime() + millis * 1_000_000L;
                 } else if (System.nanoTime() > end) {
-                    // Process.destroyForcibly would close the stream and lose what the child has said already.
+                    // Process.destroyForcibly would close the stream and lose the child's earlier output.
                     child.toHandle().destroyForcibly();
                 }
             }
@@ -164,7 +164,7 @@ final class StoreKillTest {
         return value;
     }
 
-    /** The child: writes, syncs, and says so, until it is killed. */
+    /** The child process, which writes, fsyncs and reports each batch until it is killed. */
     static final class Writer {
         private Writer() {}
 

@@ -110,7 +110,7 @@ final class Till implements AutoCloseable {
         return folder.resolve(DatabaseDirectory.STORE);
     }
 
-    /** The files of the store with one of these endings, the largest first. */
+    /** Returns the files of the store with one of these endings, the largest first. */
     List<Path> files(String... endings) throws IOException {
         try (Stream<Path> files = Files.list(store())) {
             return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
