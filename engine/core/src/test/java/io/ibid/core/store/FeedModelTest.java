@@ -94,11 +94,11 @@ class FeedModelTest {
     }
 
     /** A storage that crashes before a chosen write. */
-    private static final class MortalStorage implements Storage {
+    private static final class CrashingStorage implements Storage {
         final MemoryStorage memory;
         int writesLeft = Integer.MAX_VALUE;
 
-        MortalStorage(MemoryStorage memory) {
+        CrashingStorage(MemoryStorage memory) {
             this.memory = memory;
         }
 
@@ -157,7 +157,7 @@ class FeedModelTest {
         private final TreeSet<String> seen;
         private final TestStore remote = new TestStore(2);
         private final TreeMap<Integer, Consumer> consumers = new TreeMap<>();
-        private MortalStorage storage = new MortalStorage(new MemoryStorage());
+        private CrashingStorage storage = new CrashingStorage(new MemoryStorage());
         private Store store;
         private int lastNumber;
 
@@ -259,7 +259,7 @@ class FeedModelTest {
         private void restart() {
             seen.add("crash");
             store.close();
-            storage = new MortalStorage(storage.memory.fork());
+            storage = new CrashingStorage(storage.memory.fork());
             store = open();
             consumers.values().forEach(consumer -> consumer.position = Outbox.Position.START);
             requireSound();

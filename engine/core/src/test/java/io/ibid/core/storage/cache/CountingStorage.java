@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Counts lookups and scans. */
-final class CountingStorage extends SeenStorage {
+final class CountingStorage extends SnapshotWrappingStorage {
     private final AtomicInteger reads;
 
     CountingStorage(AtomicInteger reads) {

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A storage in which every scan fails when it reaches a certain key. */
-final class DamagedStorage extends SeenStorage {
+final class DamagedStorage extends SnapshotWrappingStorage {
     private final byte[] damaged;
 
     DamagedStorage(byte[] damaged) {

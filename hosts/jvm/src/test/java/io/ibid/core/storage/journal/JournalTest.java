@@ -58,50 +58,50 @@ class JournalTest {
     }
 
     private static void liveThrough(Random random) throws IOException {
-        FrailFolder folder = new FrailFolder(random);
-        Notebook notebook = new Notebook(folder, random.nextBoolean() ? 4 << 10 : 20 << 10);
+        PowerCutFolder folder = new PowerCutFolder(random);
+        TestOwner owner = new TestOwner(folder, random.nextBoolean() ? 4 << 10 : 20 << 10);
         int synced = 0;
         for (int life = 0; life < 4; life++) {
-            notebook.open();
-            assertThat(notebook.size()).isGreaterThanOrEqualTo(synced);
-            assertThat(notebook.journal.doubts()).noneMatch(doubt -> doubt.contains("ends too early"));
-            synced = notebook.size();
+            owner.open();
+            assertThat(owner.size()).isGreaterThanOrEqualTo(synced);
+            assertThat(owner.journal.doubts()).noneMatch(doubt -> doubt.contains("ends too early"));
+            synced = owner.size();
             if (random.nextInt(4) == 0) {
-                folder.room = random.nextInt(50_000);
+                folder.space = random.nextInt(50_000);
             }
-            synced = Math.max(synced, work(notebook, folder, random));
-            if (random.nextInt(4) == 0 && folder.room > 1 << 20) {
-                notebook.settleAll();
-                synced = notebook.size();
+            synced = Math.max(synced, work(owner, folder, random));
+            if (random.nextInt(4) == 0 && folder.space > 1 << 20) {
+                owner.settleAll();
+                synced = owner.size();
             }
-            notebook.journal.close();
-            notebook.remove();
+            owner.journal.close();
+            owner.crash();
             folder.losePower();
         }
     }
 
     /** Returns how many entries are certain to survive. The disk fills up, fails to fsync and regains space. */
-    private static int work(Notebook notebook, FrailFolder folder, Random random) throws IOException {
+    private static int work(TestOwner owner, PowerCutFolder folder, Random random) throws IOException {
         int synced = 0;
         for (int steps = random.nextInt(60); steps > 0; steps--) {
             folder.failsFsync |= random.nextInt(100) == 0;
             try {
                 if (random.nextInt(12) == 0) {
-                    notebook.settleSome(random);
+                    owner.flushSome(random);
                 } else if (random.nextInt(3) == 0) {
-                    notebook.journal.sync();
-                    synced = notebook.size();
-                    notebook.journal.recordSyncedEnd();
+                    owner.journal.sync();
+                    synced = owner.size();
+                    owner.journal.recordSyncedEnd();
                 } else {
-                    notebook.write(random);
+                    owner.write(random);
                 }
             } catch (IOException failed) {
                 if (random.nextBoolean()) {
-                    folder.room = random.nextInt(50_000);
+                    folder.space = random.nextInt(50_000);
                 }
-                if (notebook.journal.isSuspect() && random.nextBoolean()) {
-                    notebook.settleAll();
-                    synced = notebook.size();
+                if (owner.journal.isSuspect() && random.nextBoolean()) {
+                    owner.settleAll();
+                    synced = owner.size();
                 }
             }
         }
@@ -110,60 +110,60 @@ class JournalTest {
 
     @Test
     void a_full_disk_rejects_the_entry_and_keeps_the_earlier_ones() throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, 1 << 20);
-        notebook.open();
-        notebook.journal.append(new byte[100], position -> {});
-        folder.room = 10_000;
-        assertThatThrownBy(() -> notebook.journal.append(new byte[200_000], position -> {
-                    throw new AssertionError("an entry without room was accepted");
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, 1 << 20);
+        owner.open();
+        owner.journal.append(new byte[100], position -> {});
+        folder.space = 10_000;
+        assertThatThrownBy(() -> owner.journal.append(new byte[200_000], position -> {
+                    throw new AssertionError("an entry without space was accepted");
                 }))
-                .hasMessage("no room");
-        folder.room = Long.MAX_VALUE;
-        notebook.journal.append(new byte[100], position -> {});
-        notebook.journal.sync();
+                .hasMessage("no space");
+        folder.space = Long.MAX_VALUE;
+        owner.journal.append(new byte[100], position -> {});
+        owner.journal.sync();
         folder.losePower();
         assertThat(entriesIn(folder)).isEqualTo(2);
     }
 
     @Test
     void a_failed_write_is_repeated_by_the_next_sync() throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, 64 << 10);
-        notebook.open();
-        notebook.write(new Random(1));
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, 64 << 10);
+        owner.open();
+        owner.write(new Random(1));
         Error error = new OutOfMemoryError("of the test");
         folder.sudden = error;
-        assertThatThrownBy(notebook.journal::sync).isSameAs(error);
-        notebook.journal.sync();
+        assertThatThrownBy(owner.journal::sync).isSameAs(error);
+        owner.journal.sync();
         folder.losePower();
         assertThat(entriesIn(folder)).isEqualTo(1);
     }
 
     @Test
     void a_failed_fsync_is_never_repeated() throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, 64 << 10);
-        notebook.open();
-        notebook.write(new Random(1));
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, 64 << 10);
+        owner.open();
+        owner.write(new Random(1));
         folder.failsFsync = true;
-        assertThatThrownBy(notebook.journal::sync).hasMessage("input/output error");
-        assertThatThrownBy(notebook.journal::sync).hasMessage("an earlier fsync failed: input/output error");
-        assertThatThrownBy(() -> notebook.write(new Random(1))).hasMessageContaining("an earlier fsync failed");
+        assertThatThrownBy(owner.journal::sync).hasMessage("input/output error");
+        assertThatThrownBy(owner.journal::sync).hasMessage("an earlier fsync failed: input/output error");
+        assertThatThrownBy(() -> owner.write(new Random(1))).hasMessageContaining("an earlier fsync failed");
 
-        notebook.settleAll();
-        notebook.write(new Random(1));
-        notebook.journal.sync();
-        notebook.remove();
+        owner.settleAll();
+        owner.write(new Random(1));
+        owner.journal.sync();
+        owner.crash();
         folder.losePower();
-        notebook.open();
-        assertThat(notebook.size()).isEqualTo(2);
+        owner.open();
+        assertThat(owner.size()).isEqualTo(2);
     }
 
     @Test
     @Tag("slow")
     void every_flipped_bit_of_an_entry_is_refused_by_file_and_byte_and_corrected_by_a_salvage() throws IOException {
-        FrailFolder folder = groups(12, 4 << 10);
+        PowerCutFolder folder = groups(12, 4 << 10);
         assertThat(folder.names()).hasSizeGreaterThan(1);
         for (String name : folder.names()) {
             byte[] content = folder.content(name).now;
@@ -188,7 +188,7 @@ class JournalTest {
     @Test
     void a_bad_block_is_damage_among_the_entries_a_doubt_at_their_end_and_harmless_behind_it() throws IOException {
         for (int block = 0; block < 16; block++) {
-            FrailFolder folder = groups(12, 64 << 10);
+            PowerCutFolder folder = groups(12, 64 << 10);
             int at = block * Block.BYTES;
             Arrays.fill(folder.content("journal-1.wal").now, at + 8, at + Block.BYTES / 2, (byte) 0x5a);
             if (block < 11) {
@@ -205,7 +205,7 @@ class JournalTest {
 
     @Test
     void more_bad_blocks_at_the_end_than_a_torn_page_has_are_damage() throws IOException {
-        FrailFolder folder = groups(12, 64 << 10);
+        PowerCutFolder folder = groups(12, 64 << 10);
         Arrays.fill(folder.content("journal-1.wal").now, 4 * Block.BYTES, 12 * Block.BYTES, (byte) 0x5a);
         assertThat(entriesIn(folder)).isEqualTo(4);
         Arrays.fill(folder.content("journal-1.wal").now, 3 * Block.BYTES, 4 * Block.BYTES, (byte) 0x5a);
@@ -214,7 +214,7 @@ class JournalTest {
 
     @Test
     void a_block_that_the_disk_has_forgotten_is_missed_by_those_that_were_written_later() throws IOException {
-        FrailFolder folder = groups(12, 64 << 10);
+        PowerCutFolder folder = groups(12, 64 << 10);
         byte[] content = folder.content("journal-1.wal").now;
         int used = 12 * Block.BYTES;
         for (int block = 0; block < used; block += Block.BYTES) {
@@ -233,47 +233,47 @@ class JournalTest {
 
     @Test
     void a_file_that_was_cut_off_or_deleted_after_a_sync_is_refused_by_name() throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, 64 << 10);
-        notebook.open();
-        notebook.write(new Random(1));
-        notebook.journal.sync();
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, 64 << 10);
+        owner.open();
+        owner.write(new Random(1));
+        owner.journal.sync();
         byte[] content = folder.content("journal-1.wal").now;
         for (int length : new int[] {0, 100, Block.BYTES}) {
             folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
-            assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is truncated: it has " + length);
+            assertThatThrownBy(owner::open).hasMessageContaining("journal-1.wal is truncated: it has " + length);
         }
         folder.content("journal-1.wal").now = Arrays.copyOf(content, 8192);
-        JournalRecovery.read(folder, notebook.recorded(), true, 0).requireWhole(); // only unused space is gone
+        JournalRecovery.read(folder, owner.recorded(), true, 0).requireWhole(); // only unused space is gone
         folder.delete("journal-1.wal");
-        assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is missing");
+        assertThatThrownBy(owner::open).hasMessageContaining("journal-1.wal is missing");
     }
 
     @Test
     void an_older_and_shorter_version_of_a_file_is_a_doubt() throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, 1 << 20);
-        notebook.open();
-        notebook.journal.append(new byte[100], position -> {});
-        notebook.journal.sync();
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, 1 << 20);
+        owner.open();
+        owner.journal.append(new byte[100], position -> {});
+        owner.journal.sync();
         byte[] older = folder.content("journal-1.wal").now.clone();
-        notebook.journal.append(new byte[older.length], position -> {});
-        notebook.journal.sync();
+        owner.journal.append(new byte[older.length], position -> {});
+        owner.journal.sync();
         folder.content("journal-1.wal").now = older;
-        notebook.open();
-        assertThat(notebook.journal.doubts()).singleElement().asString().contains("journal-1.wal is truncated");
+        owner.open();
+        assertThat(owner.journal.doubts()).singleElement().asString().contains("journal-1.wal is truncated");
     }
 
     @Test
     void a_newest_file_that_has_become_zeros_is_a_doubt() throws IOException {
-        FrailFolder folder = groups(12, 4 << 10);
+        PowerCutFolder folder = groups(12, 4 << 10);
         Arrays.fill(folder.content("journal-2.wal").now, (byte) 0);
         assertThat(read(folder).doubts()).containsOnlyKeys("journal-2.wal");
     }
 
     @Test
     void damage_to_the_last_entry_is_a_doubt_also_if_it_begins_among_the_settled_ones() throws IOException {
-        FrailFolder folder = groups(12, 64 << 10);
+        PowerCutFolder folder = groups(12, 64 << 10);
         Arrays.fill(folder.content("journal-1.wal").now, 10 * Block.BYTES, 12 * Block.BYTES, (byte) 0x5a);
         Map<String, Long> lengths = Map.of("journal-1.wal", 0L);
         assertThat(JournalRecovery.read(folder, lengths, true, 11 * Block.CONTENT_BYTES)
@@ -286,7 +286,7 @@ class JournalTest {
 
     @Test
     void a_file_without_a_noted_length_gives_what_is_whole() throws IOException {
-        FrailFolder folder = groups(12, 64 << 10);
+        PowerCutFolder folder = groups(12, 64 << 10);
         byte[] content = folder.content("journal-1.wal").now;
         for (int length = 0; length < 14 * Block.BYTES; length += 100) {
             folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
@@ -295,19 +295,19 @@ class JournalTest {
     }
 
     /** Returns a folder with so many entries of less than a block, each synced by itself. */
-    private static FrailFolder groups(int count, long fileBytes) throws IOException {
-        FrailFolder folder = new FrailFolder(new Random(1));
-        Notebook notebook = new Notebook(folder, fileBytes);
-        notebook.open();
+    private static PowerCutFolder groups(int count, long fileBytes) throws IOException {
+        PowerCutFolder folder = new PowerCutFolder(new Random(1));
+        TestOwner owner = new TestOwner(folder, fileBytes);
+        owner.open();
         for (int i = 0; i < count; i++) {
-            notebook.journal.append(new byte[] {0, 0, 0, (byte) i, 1, 2, 3}, position -> {});
-            notebook.journal.sync();
+            owner.journal.append(new byte[] {0, 0, 0, (byte) i, 1, 2, 3}, position -> {});
+            owner.journal.sync();
         }
-        assertThat(notebook.journal.syncs()).isEqualTo(count);
+        assertThat(owner.journal.syncs()).isEqualTo(count);
         return folder;
     }
 
-    private static void assertRefused(FrailFolder folder, String file, int at) {
+    private static void assertRefused(PowerCutFolder folder, String file, int at) {
         try {
             read(folder).requireWhole();
         } catch (IbidException e) {
@@ -344,8 +344,8 @@ class JournalTest {
 
     @Test
     void several_threads_share_syncs_and_an_interrupt_disturbs_none() throws Exception {
-        Notebook notebook = new Notebook(new DiskFolder(directory), 64 << 10);
-        notebook.open();
+        TestOwner owner = new TestOwner(new DiskFolder(directory), 64 << 10);
+        owner.open();
         AtomicInteger done = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -353,8 +353,8 @@ class JournalTest {
                 for (int round = 0; round < 50; round++) {
                     Thread.currentThread().interrupt();
                     try {
-                        notebook.journal.append(new byte[500], position -> {});
-                        notebook.journal.sync();
+                        owner.journal.append(new byte[500], position -> {});
+                        owner.journal.sync();
                     } catch (IOException e) {
                         throw new AssertionError(e);
                     }
@@ -366,25 +366,25 @@ class JournalTest {
             thread.join();
         }
         assertThat(done).hasValue(400);
-        assertThat(notebook.journal.syncs()).isBetween(50L, 400L);
-        notebook.journal.close();
+        assertThat(owner.journal.syncs()).isBetween(50L, 400L);
+        owner.journal.close();
         assertThat(entriesIn(new DiskFolder(directory))).isEqualTo(400);
     }
 
     @Test
     void files_are_used_again_and_gone_when_everything_is_at_home() throws IOException {
-        Notebook notebook = new Notebook(new DiskFolder(directory), 64 << 10);
-        notebook.open();
+        TestOwner owner = new TestOwner(new DiskFolder(directory), 64 << 10);
+        owner.open();
         Random random = new Random(1);
         for (int i = 0; i < 500; i++) {
-            notebook.write(random);
-            notebook.journal.sync();
-            assertThat(notebook.journal.syncs()).isEqualTo(i + 1);
+            owner.write(random);
+            owner.journal.sync();
+            assertThat(owner.journal.syncs()).isEqualTo(i + 1);
         }
         try (var files = Files.list(directory)) {
             assertThat(files.count()).isBetween(2L, 4L);
         }
-        notebook.settleAll();
+        owner.settleAll();
         assertThat(directory).isEmptyDirectory();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * survive. A file may become shorter, and files that were created or deleted since the directory's last fsync may be
  * missing or reappear.
  */
-final class FrailFolder implements Folder {
+final class PowerCutFolder implements Folder {
 
     static final int SECTOR_BYTES = 512;
 
@@ -25,7 +25,7 @@ final class FrailFolder implements Folder {
     private final Map<String, Content> files = new TreeMap<>();
     private Map<String, Content> listed = new TreeMap<>();
     /** The free space. A write that exceeds it fails halfway. */
-    long room = Long.MAX_VALUE;
+    long space = Long.MAX_VALUE;
     /** Thrown by the next write. */
     @Nullable
     Error sudden;
@@ -36,7 +36,7 @@ final class FrailFolder implements Folder {
      */
     boolean failsFsync;
 
-    FrailFolder(Random random) {
+    PowerCutFolder(Random random) {
         this.random = random;
     }
 
@@ -87,7 +87,7 @@ final class FrailFolder implements Folder {
         files.clear();
         files.putAll(left);
         listed = left;
-        room = Long.MAX_VALUE;
+        space = Long.MAX_VALUE;
         failsFsync = false;
     }
 
@@ -144,14 +144,14 @@ final class FrailFolder implements Folder {
                 if (error != null) {
                     throw error;
                 }
-                int fitting = (int) Math.min(length, room / SECTOR_BYTES * SECTOR_BYTES);
-                room -= fitting;
+                int fitting = (int) Math.min(length, space / SECTOR_BYTES * SECTOR_BYTES);
+                space -= fitting;
                 int end = (int) position + fitting;
                 content.now = Arrays.copyOf(content.now, Math.max(content.now.length, end));
                 System.arraycopy(from, 0, content.now, (int) position, fitting);
                 content.written.set((int) position / SECTOR_BYTES, (end + SECTOR_BYTES - 1) / SECTOR_BYTES);
                 if (fitting < length) {
-                    throw new IOException("no room");
+                    throw new IOException("no space");
                 }
             }
 

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** A minimal owner of a journal. It keeps entries in memory, and flushes them to durable storage sooner or later. */
-final class Notebook implements Journal.Owner, Journal.Lengths {
+final class TestOwner implements Journal.Owner, Journal.Lengths {
 
     private record Line(int number, long position) {}
 
@@ -26,7 +26,7 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
     private long syncedEnd;
     Journal journal;
 
-    Notebook(Folder folder, long fileBytes) {
+    TestOwner(Folder folder, long fileBytes) {
         this.folder = folder;
         this.fileBytes = fileBytes;
     }
@@ -53,7 +53,7 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
     }
 
     /** Flushes some of the entries, as a storage does from time to time. */
-    void settleSome(Random random) {
+    void flushSome(Random random) {
         int more = random.nextInt(lines.size() - safe + 1);
         if (more > 0) {
             safe += more;
@@ -109,7 +109,7 @@ final class Notebook implements Journal.Owner, Journal.Lengths {
     }
 
     /** Simulates the end of the process, which loses the entries that are only in memory. */
-    void remove() {
+    void crash() {
         lines.subList(safe, lines.size()).clear();
     }
 

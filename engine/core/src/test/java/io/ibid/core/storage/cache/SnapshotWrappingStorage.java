@@ -8,7 +8,7 @@ import io.ibid.core.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /** A storage that wraps the snapshots of another one. */
-abstract class SeenStorage implements Storage {
+abstract class SnapshotWrappingStorage implements Storage {
     private final MemoryStorage storage = new MemoryStorage();
 
     byte @Nullable [] get(Snapshot snapshot, byte[] key) {
@@ -25,12 +25,12 @@ abstract class SeenStorage implements Storage {
         return new Snapshot() {
             @Override
             public byte @Nullable [] get(byte[] key) {
-                return SeenStorage.this.get(snapshot, key);
+                return SnapshotWrappingStorage.this.get(snapshot, key);
             }
 
             @Override
             public Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-                return SeenStorage.this.scan(snapshot, from, to, reverse);
+                return SnapshotWrappingStorage.this.scan(snapshot, from, to, reverse);
             }
 
             @Override
