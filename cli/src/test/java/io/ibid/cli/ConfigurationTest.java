@@ -50,7 +50,7 @@ class ConfigurationTest {
     }
 
     /** Runs a command that must fail, and returns its message without the temporary folder. */
-    private String refusal(String... arguments) {
+    private String rejection(String... arguments) {
         StringWriter message = new StringWriter();
         int code =
                 Main.commandLine(environment).setErr(new PrintWriter(message)).execute(arguments);
@@ -190,7 +190,7 @@ class ConfigurationTest {
     @Tag("slow")
     void a_mistake_is_refused_with_its_line_and_without_the_secret(String lines, String expected) throws IOException {
         String file = write("a.yaml", "data: d\n" + lines.replace(';', '\n').replace("SECRET", SECRET));
-        assertThat(refusal("peer", "--config", file))
+        assertThat(rejection("peer", "--config", file))
                 .startsWith("error: a.yaml, " + expected)
                 .doesNotContain(SECRET);
         assertThat(folder.resolve("d")).doesNotExist();
@@ -199,9 +199,9 @@ class ConfigurationTest {
     @Test
     void a_bad_variable_is_named() {
         environment.putAll(Map.of("IBID_DATA", folder.toString(), "IBID_HTTP", "4080"));
-        assertThat(refusal("serve")).startsWith("error: IBID_HTTP: --http 4080 is not a valid address");
+        assertThat(rejection("serve")).startsWith("error: IBID_HTTP: --http 4080 is not a valid address");
         environment.put("IBID_LOG_LEVEL", "loud");
-        assertThat(refusal("serve")).startsWith("error: IBID_LOG_LEVEL: invalid value for log-level");
+        assertThat(rejection("serve")).startsWith("error: IBID_LOG_LEVEL: invalid value for log-level");
     }
 
     @Test
@@ -216,7 +216,7 @@ class ConfigurationTest {
     @Test
     void the_api_key_of_the_client_commands_does_not_stop_a_peer_without_http() {
         environment.put("IBID_API_KEY", SECRET);
-        assertThat(refusal("peer", "--data", folder.toString(), "--listen", "nowhere"))
+        assertThat(rejection("peer", "--data", folder.toString(), "--listen", "nowhere"))
                 .startsWith("error: --listen");
     }
 
@@ -235,9 +235,9 @@ class ConfigurationTest {
         String warning = "warning: --dev-token does not guard the --peer port";
         // A file in place of the data folder ends each start after the warning, before a port opens.
         environment.put("IBID_DATA", write("occupied", ""));
-        assertThat(refusal("serve", "--dev-token=t")).startsWith(warning).contains("occupied");
-        assertThat(refusal("serve")).doesNotContain(warning).contains("occupied");
-        assertThat(refusal("serve", "--dev-token=t", "--auth-webhook=staff=http://127.0.0.1:1"))
+        assertThat(rejection("serve", "--dev-token=t")).startsWith(warning).contains("occupied");
+        assertThat(rejection("serve")).doesNotContain(warning).contains("occupied");
+        assertThat(rejection("serve", "--dev-token=t", "--auth-webhook=staff=http://127.0.0.1:1"))
                 .doesNotContain(warning)
                 .contains("occupied");
     }

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 public final class DoctorCommand implements Callable<Integer> {
     private static final int HEALTHY = 0;
     private static final int FOUND_CAUSE = 1;
-    private static final int COULD_NOT_ASK = 3;
+    private static final int REQUEST_FAILED = 3;
 
     private static final long RETRY_MS = 250;
 
@@ -81,7 +81,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     timeout.hasExpired()
                             ? api.origin() + " did not respond within " + Count.duration(DOCTOR_TIMEOUT_MS.value())
                             : String.valueOf(failure.getMessage()));
-            return COULD_NOT_ASK;
+            return REQUEST_FAILED;
         }
     }
 

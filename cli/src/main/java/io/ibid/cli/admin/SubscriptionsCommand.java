@@ -8,7 +8,7 @@ import io.ibid.cli.results.ResultPrinter;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.util.List;
@@ -107,8 +107,8 @@ public final class SubscriptionsCommand implements Callable<Integer> {
 
     private void list(StatementClient client) {
         ResultPrinter printer = format.printer(spec.commandLine());
-        try (Answer answer = client.execute(LIST, Value.Struct.EMPTY)) {
-            printer.print(LIST, answer, () -> "");
+        try (StatementResult result = client.execute(LIST, Value.Struct.EMPTY)) {
+            printer.print(LIST, result, () -> "");
         }
     }
 
@@ -126,11 +126,11 @@ public final class SubscriptionsCommand implements Callable<Integer> {
     }
 
     private static List<Value> changed(StatementClient client, String statement, Value.Struct arguments) {
-        try (Answer answer = client.execute(statement, arguments)) {
-            while (answer.next() != null) {
+        try (StatementResult result = client.execute(statement, arguments)) {
+            while (result.next() != null) {
                 // A mutation without RETURNING has no rows.
             }
-            return answer.mutatedIds();
+            return result.mutatedIds();
         }
     }
 }

@@ -65,11 +65,11 @@ public final class SimulateCommand implements Callable<Integer> {
     /**
      * From this many runs on, every kind of message must have been sent. In fewer runs, one may be missing by chance.
      */
-    private static final int HEARING_RUNS = 200;
+    private static final int COVERAGE_RUNS = 200;
 
     private static final int PEERS_MAX = 1_000;
     private static final int DOCUMENTS = 1_000;
-    private static final int PROMISE_CHARACTERS_MAX = 120;
+    private static final int VIOLATION_CHARACTERS_MAX = 120;
 
     @Option(names = "--seed", paramLabel = "N", description = "Run one seed.")
     private @Nullable Long seed;
@@ -209,8 +209,8 @@ public final class SimulateCommand implements Callable<Integer> {
             requireNoViolation(SimulationRuns.logins(range[0]));
             out.println("logins, expiry and revocation: no violations");
         }
-        boolean mustHearAll = broken == null && !hasRadios && range[1] - range[0] >= HEARING_RUNS - 1;
-        if (mustHearAll) {
+        boolean checksCoverage = broken == null && !hasRadios && range[1] - range[0] >= COVERAGE_RUNS - 1;
+        if (checksCoverage) {
             SimulationRuns.scenarios(range[0], report -> {
                 requireNoViolation(report);
                 messages.addAll(report.messages());
@@ -221,7 +221,7 @@ public final class SimulateCommand implements Callable<Integer> {
             out.println("messages seen: " + String.join(", ", messages));
             out.println("messages never seen: " + String.join(", ", SimulationRuns.unseen(messages)));
         }
-        if (mustHearAll) {
+        if (checksCoverage) {
             requireAll(messages);
         }
     }
@@ -336,10 +336,10 @@ public final class SimulateCommand implements Callable<Integer> {
                 + option);
     }
 
-    private static String shortened(String promise) {
-        return promise.length() <= PROMISE_CHARACTERS_MAX
-                ? promise
-                : promise.substring(0, PROMISE_CHARACTERS_MAX) + " …";
+    private static String shortened(String violation) {
+        return violation.length() <= VIOLATION_CHARACTERS_MAX
+                ? violation
+                : violation.substring(0, VIOLATION_CHARACTERS_MAX) + " …";
     }
 
     private long[] range() {

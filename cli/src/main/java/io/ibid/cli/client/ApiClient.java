@@ -132,7 +132,7 @@ public final class ApiClient implements AutoCloseable {
 
     private Value.Struct object(HttpResponse<InputStream> response) {
         if (response.statusCode() / 100 != 2) {
-            throw refusal(response);
+            throw rejection(response);
         }
         String unexpected = "the response of " + response.uri() + " is not a JSON object";
         try (InputStream stream = response.body()) {
@@ -256,7 +256,7 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /** Reads an error response, and returns a failure with the server's description. */
-    public CommandFailure refusal(HttpResponse<InputStream> response) {
+    public CommandFailure rejection(HttpResponse<InputStream> response) {
         byte[] body;
         try (InputStream stream = response.body()) {
             body = stream.readNBytes(PROBLEM_BYTES_MAX);

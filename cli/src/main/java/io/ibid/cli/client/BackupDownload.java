@@ -34,7 +34,7 @@ public final class BackupDownload {
         HttpResponse<InputStream> response =
                 api.send(api.request(path).timeout(Duration.ofMillis(BACKUP_STALL_MS.value())), new Cancellation());
         if (response.statusCode() != 200) {
-            throw api.refusal(response);
+            throw api.rejection(response);
         }
         try {
             if (mustBeEncrypted

@@ -7,8 +7,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.server.threshold.ServerThreshold;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.file.TransferThreshold;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
@@ -34,19 +34,19 @@ public final class HttpStatementClient implements StatementClient {
     }
 
     @Override
-    public Answer execute(String statement, Value.Struct arguments, Cancellation cancellation) {
+    public StatementResult execute(String statement, Value.Struct arguments, Cancellation cancellation) {
         Value.Struct body = Value.Struct.builder()
                 .put("statement", Value.of(statement))
                 .put("args", arguments)
                 .build();
         HttpResponse<InputStream> response = api.send(post(body).header("Accept", "application/json"), cancellation);
         if (response.statusCode() != 200) {
-            throw api.refusal(response);
+            throw api.rejection(response);
         }
         try {
-            HttpAnswer answer = new HttpAnswer(new Envelope(response.body(), cancellation));
-            answer.requireSuccess();
-            return answer;
+            HttpResult result = new HttpResult(new Envelope(response.body(), cancellation));
+            result.requireSuccess();
+            return result;
         } catch (CommandFailure failure) {
             ApiClient.abort(response);
             throw failure;
@@ -82,7 +82,7 @@ public final class HttpStatementClient implements StatementClient {
             return null;
         }
         if (response.statusCode() != 200) {
-            throw api.refusal(response);
+            throw api.rejection(response);
         }
         long length = response.headers()
                 .firstValueAsLong("Content-Length")
@@ -99,7 +99,7 @@ public final class HttpStatementClient implements StatementClient {
         HttpResponse<InputStream> response = api.send(request, new Cancellation());
         if (response.statusCode() != 200) {
             throw CommandFailure.failure(
-                    "cannot upload an attachment: " + api.refusal(response).getMessage());
+                    "cannot upload an attachment: " + api.rejection(response).getMessage());
         }
         try (InputStream token = response.body()) {
             token.readNBytes(
@@ -112,7 +112,7 @@ public final class HttpStatementClient implements StatementClient {
 
     /** Checks the server's limit. An earlier release does not report its limit, so the default is assumed. */
     @Override
-    public @Nullable String attachmentRefusal(long length) {
+    public @Nullable String attachmentRejection(long length) {
         long limit = whoAmI().get("maxAttachmentBytes") instanceof Value.Int(long bytes)
                 ? bytes
                 : TransferThreshold.UPLOAD_BYTES.value();

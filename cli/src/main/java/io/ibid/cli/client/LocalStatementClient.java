@@ -5,8 +5,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
-import io.ibid.transfer.client.LocalAnswer;
 import io.ibid.transfer.client.LocalDatabaseClient;
+import io.ibid.transfer.client.LocalResult;
 
 /** Runs statements on a database that this process has open. */
 public final class LocalStatementClient extends LocalDatabaseClient implements StatementClient {
@@ -22,7 +22,7 @@ public final class LocalStatementClient extends LocalDatabaseClient implements S
     public Watch watch(String statement, Value.Struct arguments, WatchListener listener) {
         Observer observer = database.observe(statement, arguments, ExecuteOptions.STANDARD, execution -> {
             try {
-                listener.changed(new LocalAnswer(execution));
+                listener.changed(new LocalResult(execution));
             } catch (IbidException failure) {
                 listener.failed(failure);
             }

@@ -1,8 +1,8 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.client.StatementResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,8 +19,8 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
     /** Returns all rows of a query with a small result. */
     default List<Value.Struct> rows(String query) {
         List<Value.Struct> rows = new ArrayList<>();
-        try (Answer answer = execute(query, Value.Struct.EMPTY)) {
-            for (Value.Struct row = answer.next(); row != null; row = answer.next()) {
+        try (StatementResult result = execute(query, Value.Struct.EMPTY)) {
+            for (Value.Struct row = result.next(); row != null; row = result.next()) {
                 rows.add(row);
             }
         }
@@ -47,7 +47,7 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
     interface WatchListener {
 
         /** Receives a new result, which is closed when this method returns. */
-        void changed(Answer answer);
+        void changed(StatementResult result);
 
         /** Reports that the query has failed this time. */
         void failed(RuntimeException failure);

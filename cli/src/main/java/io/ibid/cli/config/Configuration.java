@@ -133,8 +133,8 @@ public final class Configuration implements IParameterPreprocessor {
         }
         try {
             readSettings(arguments.reversed(), command);
-        } catch (CommandFailure refused) {
-            throw new ParameterException(command.commandLine(), refused.getMessage(), refused);
+        } catch (CommandFailure rejected) {
+            throw new ParameterException(command.commandLine(), rejected.getMessage(), rejected);
         }
         for (Setting setting : settings.reversed()) {
             if (!setting.origin().equals(COMMAND_LINE)) {

@@ -99,10 +99,10 @@ record Key(OptionSpec option) {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .parseArgs(flag() + "=" + value);
             return null;
-        } catch (ParameterException refused) {
+        } catch (ParameterException rejected) {
             return isSecret()
                     ? "expected " + option.paramLabel()
-                    : String.valueOf(refused.getMessage())
+                    : String.valueOf(rejected.getMessage())
                             .replaceFirst("^Invalid value for option '[^']*'( \\([^)]*\\))?: ", "");
         }
     }

@@ -42,9 +42,9 @@ public record SystemParameter(String name, Value value) {
             SystemParameter parameter = new SystemParameter(parts[0].toLowerCase(Locale.ROOT), parse(parts[1]));
             try {
                 Parameters.warnings(toStruct(List.of(parameter)));
-            } catch (IbidException refused) {
-                throw new TypeConversionException(
-                        Objects.requireNonNullElse(refused.getCause(), refused).getMessage());
+            } catch (IbidException rejected) {
+                throw new TypeConversionException(Objects.requireNonNullElse(rejected.getCause(), rejected)
+                        .getMessage());
             }
             return parameter;
         }

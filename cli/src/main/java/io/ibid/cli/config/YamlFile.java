@@ -65,7 +65,7 @@ final class YamlFile {
             if (root instanceof MappingNode mapping) {
                 entries(mapping).forEach((name, entry) -> settings.addAll(settings(key(name, entry), entry)));
             } else if (root != null && !isNull(root)) {
-                throw refusal(root, "expected lines of the form 'key: value'");
+                throw rejection(root, "expected lines of the form 'key: value'");
             }
             return settings;
         } catch (IOException unreadable) {
@@ -120,11 +120,11 @@ final class YamlFile {
         Map<String, NodeTuple> entries = new LinkedHashMap<>();
         for (NodeTuple entry : mapping.getValue()) {
             if (!(entry.getKeyNode() instanceof ScalarNode name)) {
-                throw refusal(entry.getKeyNode(), "a key must be text; " + QUOTING_HINT);
+                throw rejection(entry.getKeyNode(), "a key must be text; " + QUOTING_HINT);
             }
             NodeTuple first = entries.put(name.getValue(), entry);
             if (first != null) {
-                throw refusal(
+                throw rejection(
                         name,
                         "duplicate key '" + name.getValue() + "', which is already set in line "
                                 + line(first.getKeyNode().getStartMark()));
@@ -150,7 +150,7 @@ final class YamlFile {
         nearest = nearest.isEmpty() ? NearestName.resembling(meant, keys.keySet()) : nearest;
         nearest = nearest.isEmpty() ? NearestName.of(meant, keys.keySet()) : nearest;
         String shown = name.split("[=:]", 2)[0]; // what follows is a value
-        throw refusal(entry.getKeyNode(), "unknown key '" + shown + "'; the nearest known key is '" + nearest + "'");
+        throw rejection(entry.getKeyNode(), "unknown key '" + shown + "'; the nearest known key is '" + nearest + "'");
     }
 
     private List<Setting> settings(Key key, NodeTuple entry) {
@@ -176,7 +176,7 @@ final class YamlFile {
         Node node = entry.getValueNode();
         List<Node> values = node instanceof SequenceNode list && !key.acceptsJson() ? list.getValue() : List.of(node);
         if (values.isEmpty()) {
-            throw refusal(node, key.name() + " has an empty list for " + name);
+            throw rejection(node, key.name() + " has an empty list for " + name);
         }
         return values.stream().map(value -> setting(key, name + "=" + text(key, value), entry.getKeyNode()));
     }
@@ -189,12 +189,12 @@ final class YamlFile {
     private String resolve(Key key, String text, Node node) {
         int start = key.isMapping() ? text.indexOf('=') + 1 : 0;
         if (text.startsWith("~/", start)) {
-            throw refusal(node, key.name() + " begins with ~, which only a shell expands; write the whole path");
+            throw rejection(node, key.name() + " begins with ~, which only a shell expands; write the whole path");
         }
         try {
             return text.substring(0, start) + file.toAbsolutePath().resolveSibling(text.substring(start));
         } catch (InvalidPathException malformed) {
-            throw refusal(node, key.name() + " is not a path: " + malformed.getReason());
+            throw rejection(node, key.name() + " is not a path: " + malformed.getReason());
         }
     }
 
@@ -204,13 +204,13 @@ final class YamlFile {
             if (key.isRepeatable() && key.acceptsJson()) {
                 return Json.write(value(node));
             }
-            throw refusal(
+            throw rejection(
                     node,
                     key.name() + " takes " + (key.isRepeatable() ? "a list of plain values" : "a single value")
                             + ", not a " + (node instanceof MappingNode ? "mapping" : "list here"));
         }
         if (scalar.getValue().isEmpty() || (isNull(scalar) && !key.isMapping())) {
-            throw refusal(node, key.name() + " has no value; remove the key to use its default, or " + QUOTING_HINT);
+            throw rejection(node, key.name() + " has no value; remove the key to use its default, or " + QUOTING_HINT);
         }
         // A block scalar ends with a line break that is not meant as part of the value.
         return expand(scalar).replaceFirst("\n+$", "");
@@ -220,7 +220,7 @@ final class YamlFile {
     private String expand(ScalarNode scalar) {
         if (!scalar.getTag().getValue().startsWith(Tag.PREFIX)
                 && !scalar.getTag().equals(Tag.ENV_TAG)) {
-            throw refusal(scalar, "YAML tags are not supported; " + QUOTING_HINT);
+            throw rejection(scalar, "YAML tags are not supported; " + QUOTING_HINT);
         }
         Matcher reference = VARIABLE.matcher(scalar.getValue());
         if (!reference.matches()) {
@@ -228,7 +228,7 @@ final class YamlFile {
         }
         String value = environment.getOrDefault(reference.group(1), "");
         if (value.isEmpty()) {
-            throw refusal(scalar, "the environment variable " + reference.group(1) + " is not set");
+            throw rejection(scalar, "the environment variable " + reference.group(1) + " is not set");
         }
         return value;
     }
@@ -252,7 +252,7 @@ final class YamlFile {
         try {
             return Json.parse(scalar.getValue().toLowerCase(Locale.ROOT));
         } catch (MalformedException notJson) {
-            throw refusal(node, "the value is ambiguous; write a plain decimal number, or put text in quotes");
+            throw rejection(node, "the value is ambiguous; write a plain decimal number, or put text in quotes");
         }
     }
 
@@ -260,7 +260,7 @@ final class YamlFile {
         return node.getTag().equals(Tag.NULL);
     }
 
-    private CommandFailure refusal(Node node, String problem) {
+    private CommandFailure rejection(Node node, String problem) {
         return CommandFailure.usage(place(node.getStartMark()) + ": " + problem);
     }
 

@@ -7,7 +7,7 @@ import io.ibid.cli.results.ResultPrinter;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,8 +55,8 @@ public final class DqlCommand implements Callable<Integer> {
         Value.Struct parsed = parseArguments(arguments);
         ResultPrinter printer = format.printer(spec.commandLine());
         try (StatementClient client = database.open();
-                Answer answer = client.execute(statement, parsed)) {
-            printer.print(statement, answer, () -> "");
+                StatementResult result = client.execute(statement, parsed)) {
+            printer.print(statement, result, () -> "");
         }
         return 0;
     }

@@ -77,7 +77,7 @@ final class CabinRoutes {
         }
         if (!attendant.tryServe(body.get("id"))) {
             throw Failure.notFound("the tablet of " + attendant.name() + " has no such order")
-                    .refusal();
+                    .rejection();
         }
         sendCabin(exchange);
     }
@@ -88,7 +88,7 @@ final class CabinRoutes {
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
-                        Failure.notFound("the cabin has no attendant " + name).refusal());
+                        Failure.notFound("the cabin has no attendant " + name).rejection());
     }
 
     private void sendCabin(Exchange exchange) {

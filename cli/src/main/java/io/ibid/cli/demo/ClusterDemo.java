@@ -93,19 +93,19 @@ public final class ClusterDemo {
     }
 
     private void start() {
-        say("Starting " + BROKERS + " Kafka brokers and " + SERVERS + " servers, each a process of its own …");
+        print("Starting " + BROKERS + " Kafka brokers and " + SERVERS + " servers, each a process of its own …");
         kafka.start();
-        say("  brokers   " + kafka.bootstrap());
+        print("  brokers   " + kafka.bootstrap());
         for (IbidProcess server : cluster.startServers(SERVERS)) {
-            say("  " + server + "  " + server.url());
+            print("  " + server + "  " + server.url());
         }
         cluster.awaitHealthy();
     }
 
     private IbidProcess killLeaderUnderLoad() throws InterruptedException {
         IbidProcess leader = cluster.awaitLeader(MAIN_DATABASE);
-        say("");
-        say(leader + " leads the database, and the others forward to it. " + SERVERS * CLIENTS_PER_SERVER
+        print("");
+        print(leader + " leads the database, and the others forward to it. " + SERVERS * CLIENTS_PER_SERVER
                 + " clients increment counters through all servers:");
         Clients clients = new Clients();
         try (clients) {
@@ -116,14 +116,14 @@ public final class ClusterDemo {
             acknowledged = cluster.await(
                     "the first writes", () -> increments.count(Outcome.ACKNOWLEDGED), count -> count >= WARM_UP_WRITES);
             watch(STEADY_SECONDS);
-            say("  kill -9 " + leader.pid() + " (" + leader + ")");
+            print("  kill -9 " + leader.pid() + " (" + leader + ")");
             leader.kill();
             CompletableFuture<Duration> outage =
                     CompletableFuture.supplyAsync(() -> cluster.timeToWrite(MAIN_DATABASE), Thread.ofVirtual()::start);
             while (!outage.isDone()) {
                 watch(1);
             }
-            say("  " + cluster.awaitLeader(MAIN_DATABASE) + " leads; writes resumed "
+            print("  " + cluster.awaitLeader(MAIN_DATABASE) + " leads; writes resumed "
                     + Count.duration(outage.join().toMillis()) + " after the kill");
             watch(STEADY_SECONDS);
         }
@@ -138,7 +138,7 @@ public final class ClusterDemo {
             long writes = increments.count(Outcome.ACKNOWLEDGED) - acknowledged;
             acknowledged += writes;
             int cells = (int) Math.min(BAR_CELLS, Math.ceil(BAR_CELLS * (writes / WRITES_PER_SECOND_MAX)));
-            say("  %3d s %5d writes  %s"
+            print("  %3d s %5d writes  %s"
                     .formatted(++second, writes, "█".repeat(cells))
                     .stripTrailing());
         }
@@ -146,8 +146,8 @@ public final class ClusterDemo {
 
     private void checkWrites() {
         requireNone(increments.violations(cluster.retry(increments::read).items()));
-        say("");
-        say("Each write had a counter of its own. The counters show:");
+        print("");
+        print("Each write had a counter of its own. The counters show:");
         new Table(List.of("the client was told", "writes", "found"))
                 .add(row("acknowledged", Outcome.ACKNOWLEDGED, "each exactly once"))
                 .add(row("refused, safe to repeat", Outcome.REFUSED, "none"))
@@ -155,13 +155,13 @@ public final class ClusterDemo {
                 .print(out, Console.columns());
     }
 
-    private List<Value> row(String told, Outcome outcome, String found) {
-        return List.of(Value.of(told), Value.of(increments.count(outcome)), Value.of(found));
+    private List<Value> row(String response, Outcome outcome, String found) {
+        return List.of(Value.of(response), Value.of(increments.count(outcome)), Value.of(found));
     }
 
     private void rejoin(IbidProcess killed) {
-        say("");
-        say("Starting " + killed + " again. It catches up from the log …");
+        print("");
+        print("Starting " + killed + " again. It catches up from the log …");
         killed.start();
         Table replicas = new Table(List.of("server", "role", "lag", "hash"));
         for (ClusterView.Row replica : cluster.awaitEqualHashes().replicas()) {
@@ -172,7 +172,7 @@ public final class ClusterDemo {
                     Value.of(replica.hash().substring(0, HASH_DIGITS))));
         }
         replicas.print(out, Console.columns());
-        say("No acknowledged write was lost, none counted twice, and all replicas agree.");
+        print("No acknowledged write was lost, none counted twice, and all replicas agree.");
     }
 
     private void invite() {
@@ -183,18 +183,18 @@ public final class ClusterDemo {
                 .orElseThrow();
         String access = " --url " + follower.url() + " --api-key " + apiKey;
         String program = "  " + Installation.CURRENT.program();
-        say("");
-        say("ready http=" + follower.url() + " kafka=" + kafka.bootstrap() + " database=" + MAIN_DATABASE);
-        cluster.servers().forEach(server -> say("  " + server + "  pid " + server.pid() + "  " + server.url()));
-        kafka.brokers().forEach(broker -> say("  " + broker + "  pid " + broker.pid() + "  " + broker.address()));
-        say("  API key   " + apiKey);
-        say("Try (Ctrl-C ends the demo):");
-        say("  kill -STOP " + leader.pid() + "; sleep 15; kill -CONT " + leader.pid());
-        say(program + " status" + access);
-        say(program + " dql" + access + " \"SELECT SUM(total) AS writes FROM counters\"");
-        say("");
-        say("Open the console, and watch the leader change:");
-        say("  " + follower.url() + "/#key=" + apiKey);
+        print("");
+        print("ready http=" + follower.url() + " kafka=" + kafka.bootstrap() + " database=" + MAIN_DATABASE);
+        cluster.servers().forEach(server -> print("  " + server + "  pid " + server.pid() + "  " + server.url()));
+        kafka.brokers().forEach(broker -> print("  " + broker + "  pid " + broker.pid() + "  " + broker.address()));
+        print("  API key   " + apiKey);
+        print("Try (Ctrl-C ends the demo):");
+        print("  kill -STOP " + leader.pid() + "; sleep 15; kill -CONT " + leader.pid());
+        print(program + " status" + access);
+        print(program + " dql" + access + " \"SELECT SUM(total) AS writes FROM counters\"");
+        print("");
+        print("Open the console, and watch the leader change:");
+        print("  " + follower.url() + "/#key=" + apiKey);
     }
 
     private void requireNone(List<String> problems) {
@@ -204,7 +204,7 @@ public final class ClusterDemo {
         }
     }
 
-    private void say(String line) {
+    private void print(String line) {
         out.println(line);
         out.flush();
     }

@@ -48,7 +48,7 @@ final class DemoRoutes {
                 .filter(candidate -> candidate.id().equals(id))
                 .findFirst()
                 .orElseThrow(
-                        () -> Failure.notFound("the demo has no link " + id).refusal());
+                        () -> Failure.notFound("the demo has no link " + id).rejection());
         if (!(exchange.readBody() instanceof Value.Struct body && body.get("cut") instanceof Value.Bool cut)) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
@@ -68,7 +68,7 @@ final class DemoRoutes {
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
                 .orElseThrow(
-                        () -> Failure.notFound("the demo has no peer " + name).refusal());
+                        () -> Failure.notFound("the demo has no peer " + name).rejection());
         String problem = "cannot write the note at " + name + ": ";
         if (!(exchange.readBody() instanceof Value.Struct body
                 && body.get("text") instanceof Value.Text(String text))) {
@@ -78,7 +78,7 @@ final class DemoRoutes {
         try {
             Note.write(member, text);
         } catch (CommandFailure failure) {
-            throw new Failure(503, "http/unavailable", problem + failure.getMessage()).refusal();
+            throw new Failure(503, "http/unavailable", problem + failure.getMessage()).rejection();
         }
         exchange.sendJson(200, describe(member));
     }

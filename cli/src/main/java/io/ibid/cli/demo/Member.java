@@ -5,7 +5,7 @@ import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +63,8 @@ final class Member implements AutoCloseable {
 
     /** Returns the only row of a query, or null. */
     Value.@Nullable Struct row(String query, Value.Struct arguments) {
-        try (Answer answer = client.execute(query, arguments)) {
-            return answer.next();
+        try (StatementResult result = client.execute(query, arguments)) {
+            return result.next();
         }
     }
 
@@ -75,9 +75,9 @@ final class Member implements AutoCloseable {
 
     /** Returns a hash of all documents, in the order of their ids. */
     String fingerprint() {
-        try (Answer answer = client.execute("SELECT * FROM " + Documents.COLLECTION, Value.Struct.EMPTY)) {
+        try (StatementResult result = client.execute("SELECT * FROM " + Documents.COLLECTION, Value.Struct.EMPTY)) {
             MessageDigest digest = Sha256.digest();
-            for (Value.Struct row = answer.next(); row != null; row = answer.next()) {
+            for (Value.Struct row = result.next(); row != null; row = result.next()) {
                 digest.update(Cbor.encode(row));
             }
             return HexFormat.of().formatHex(digest.digest(), 0, 8);

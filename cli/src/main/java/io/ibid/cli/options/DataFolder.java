@@ -94,8 +94,8 @@ public final class DataFolder {
     public static String checked(String databaseId) {
         try {
             return DatabaseConfigs.checkedId(databaseId);
-        } catch (IbidException refused) {
-            throw CommandFailure.usage("--database: " + refused.getMessage());
+        } catch (IbidException rejected) {
+            throw CommandFailure.usage("--database: " + rejected.getMessage());
         }
     }
 }

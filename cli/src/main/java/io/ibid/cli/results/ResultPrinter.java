@@ -5,7 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
@@ -40,13 +40,13 @@ public final class ResultPrinter {
      *
      * @param note appended to the last line of a table's summary, such as the elapsed time; may be empty
      */
-    public void print(String statement, Answer answer, Supplier<String> note) {
+    public void print(String statement, StatementResult result, Supplier<String> note) {
         RowPrinter rows = format == OutputFormat.JSON
                 ? new JsonLines(out)
                 : new PlanRows(out, new TablePages(out, ColumnOrder.of(statement), columns));
         long count = 0;
         Value.Struct row;
-        while ((row = answer.next()) != null) {
+        while ((row = result.next()) != null) {
             rows.add(row);
             count++;
             if (count % 1_000 == 0 && out.checkError()) {
@@ -55,15 +55,15 @@ public final class ResultPrinter {
         }
         rows.finish();
         if (format == OutputFormat.TABLE) {
-            out.println(summary(statement, answer, count) + note.get());
-        } else if (answer.isMutation()) {
+            out.println(summary(statement, result, count) + note.get());
+        } else if (result.isMutation()) {
             out.println(Printable.json(Value.Struct.builder()
-                    .put("mutatedDocumentIds", new Value.Array(answer.mutatedIds()))
-                    .put("commitId", Value.of(answer.commitId()))
+                    .put("mutatedDocumentIds", new Value.Array(result.mutatedIds()))
+                    .put("commitId", Value.of(result.commitId()))
                     .build()));
         }
         out.flush();
-        printWarnings(answer);
+        printWarnings(result);
     }
 
     /** Prints an array of objects that does not come from a statement, with these columns first. */
@@ -84,27 +84,27 @@ public final class ResultPrinter {
         out.flush();
     }
 
-    private void printWarnings(Answer answer) {
-        for (String warning : answer.warnings()) {
+    private void printWarnings(StatementResult result) {
+        for (String warning : result.warnings()) {
             Console.warning(err, warning);
         }
-        long unlisted = answer.warningsTotal() - answer.warnings().size();
+        long unlisted = result.warningsTotal() - result.warnings().size();
         if (unlisted > 0) {
             err.println("warning: and " + Count.number(unlisted) + " more");
         }
         err.flush();
     }
 
-    private static String summary(String statement, Answer answer, long rows) {
-        if (!answer.isMutation()) {
+    private static String summary(String statement, StatementResult result, long rows) {
+        if (!result.isMutation()) {
             return "(" + Count.of(rows, "row") + ")";
         }
-        String commit = " (commit " + answer.commitId() + ")";
+        String commit = " (commit " + result.commitId() + ")";
         String verb = verb(statement);
         if (verb.isEmpty()) {
             return "done" + commit;
         }
-        List<Value> ids = answer.mutatedIds();
+        List<Value> ids = result.mutatedIds();
         String listed = ids.stream().limit(IDS_SHOWN).map(Printable::json).collect(Collectors.joining(", "));
         return Count.of(ids.size(), "document") + " " + verb + (ids.isEmpty() ? "" : ": " + listed)
                 + (ids.size() > IDS_SHOWN ? ", …" : "") + commit;

@@ -123,13 +123,13 @@ final class TablePages implements RowPrinter {
             String head = "── row " + number + " ";
             out.append(Cells.fit(head + "─".repeat(Math.max(0, Math.min(columns, 40) - head.length())), columns));
             out.append('\n');
-            int room = Math.max(1, columns - label - Grid.GAP.length());
+            int width = Math.max(1, columns - label - Grid.GAP.length());
             for (int i = 0; i < names.size(); i++) {
                 if (cells.get(i).isEmpty()) {
                     continue;
                 }
                 String name = Cells.pad(Cells.fit(names.get(i), label), label, false);
-                for (String line : Cells.wrap(cells.get(i), room, LINES_MAX)) {
+                for (String line : Cells.wrap(cells.get(i), width, LINES_MAX)) {
                     out.append(name).append(Grid.GAP).append(line).append('\n');
                     name = " ".repeat(label);
                 }

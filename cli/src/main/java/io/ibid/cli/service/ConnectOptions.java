@@ -198,8 +198,8 @@ final class ConnectOptions {
         try {
             database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
                     .close();
-        } catch (IbidException refused) {
-            throw CommandFailure.failure("--subscribe " + subscription.query() + ": " + refused.getMessage());
+        } catch (IbidException rejected) {
+            throw CommandFailure.failure("--subscribe " + subscription.query() + ": " + rejected.getMessage());
         }
     }
 }

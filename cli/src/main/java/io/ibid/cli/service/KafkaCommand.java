@@ -98,8 +98,8 @@ public final class KafkaCommand implements Callable<Integer> {
         if (port != null && (port < 0 || port > portMax)) {
             throw CommandFailure.usage("--port " + port + " is out of range: 0 to " + portMax);
         }
-        LocalKafka kafka =
-                LocalKafka.open(data, brokers, port == null || port == 0 ? null : port, KafkaJars.find(this::tell));
+        LocalKafka kafka = LocalKafka.open(
+                data, brokers, port == null || port == 0 ? null : port, KafkaJars.find(this::printNotice));
         Thread hook = new Thread(() -> {
             stopping.countDown();
             kafka.close();
@@ -138,7 +138,7 @@ public final class KafkaCommand implements Callable<Integer> {
                     continue;
                 }
                 if (down[i].isZero()) {
-                    tell(broker + " has exited, and starts again in " + RESTART_DELAY.toSeconds() + " s");
+                    printNotice(broker + " has exited, and starts again in " + RESTART_DELAY.toSeconds() + " s");
                 }
                 down[i] = down[i].plus(POLL_INTERVAL);
                 if (down[i].compareTo(RESTART_DELAY) >= 0) {
@@ -162,7 +162,8 @@ public final class KafkaCommand implements Callable<Integer> {
             throw CommandFailure.usage("--data, --brokers and --port start brokers; give " + tool.getFirst()
                     + " their address with --bootstrap-server HOST:PORT");
         }
-        Process process = new ProcessBuilder(KafkaJars.find(this::tell).command(chosen, tool.subList(1, tool.size())))
+        Process process = new ProcessBuilder(
+                        KafkaJars.find(this::printNotice).command(chosen, tool.subList(1, tool.size())))
                 .inheritIO()
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
@@ -170,10 +171,10 @@ public final class KafkaCommand implements Callable<Integer> {
     }
 
     private void announce(Broker broker) {
-        tell(broker + ": pid " + broker.pid() + ", " + broker.address() + ", " + broker.folder());
+        printNotice(broker + ": pid " + broker.pid() + ", " + broker.address() + ", " + broker.folder());
     }
 
-    private void tell(String notice) {
+    private void printNotice(String notice) {
         PrintWriter err = spec.commandLine().getErr();
         err.println(notice);
         err.flush();

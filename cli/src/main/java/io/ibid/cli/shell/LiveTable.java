@@ -3,7 +3,7 @@ package io.ibid.cli.shell;
 import io.ibid.cli.results.ColumnOrder;
 import io.ibid.cli.results.Table;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
@@ -19,16 +19,16 @@ import java.util.List;
 record LiveTable(String statement, List<Value.Struct> rows, long total, long commitId, long update) {
     private static final int ROWS_KEPT = 200;
 
-    static LiveTable of(String statement, Answer answer, long update) {
+    static LiveTable of(String statement, StatementResult result, long update) {
         List<Value.Struct> rows = new ArrayList<>();
         long total = 0;
         Value.Struct row;
-        while ((row = answer.next()) != null) {
+        while ((row = result.next()) != null) {
             if (total++ < ROWS_KEPT) {
                 rows.add(row);
             }
         }
-        return new LiveTable(statement, rows, total, answer.commitId(), update);
+        return new LiveTable(statement, rows, total, result.commitId(), update);
     }
 
     /** Returns whether this state shows the same result as another. */

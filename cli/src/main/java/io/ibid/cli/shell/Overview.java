@@ -3,8 +3,8 @@ package io.ibid.cli.shell;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Names;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
@@ -94,9 +94,9 @@ final class Overview {
 
     private static List<Value.Struct> rows(Session session, String statement) {
         List<Value.Struct> rows = new ArrayList<>();
-        try (Answer answer = session.client().execute(statement, Value.Struct.EMPTY, session.cancellation())) {
+        try (StatementResult result = session.client().execute(statement, Value.Struct.EMPTY, session.cancellation())) {
             Value.Struct row;
-            while ((row = answer.next()) != null) {
+            while ((row = result.next()) != null) {
                 rows.add(row);
             }
         }

@@ -5,8 +5,8 @@ import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import java.util.SortedMap;
@@ -54,8 +54,8 @@ final class Session {
     /** Runs one statement and prints its result. */
     void execute(String statement) {
         long startedNs = System.nanoTime();
-        try (Answer answer = client.execute(statement, arguments(), running)) {
-            printer().print(statement, answer, () -> screen.isInteractive() ? ", " + elapsed(startedNs) : "");
+        try (StatementResult result = client.execute(statement, arguments(), running)) {
+            printer().print(statement, result, () -> screen.isInteractive() ? ", " + elapsed(startedNs) : "");
         }
     }
 

@@ -6,9 +6,9 @@ import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.syntax.TokenKind;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.Names;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
@@ -134,14 +134,14 @@ final class Vocabulary {
             try {
                 Thread.sleep(PATIENCE_MS);
                 cancellation.request();
-            } catch (InterruptedException answered) {
+            } catch (InterruptedException cancelled) {
                 Thread.currentThread().interrupt();
             }
         });
         List<Value.Struct> rows = new ArrayList<>();
-        try (Answer answer = client.execute(statement, Value.Struct.EMPTY, cancellation)) {
+        try (StatementResult result = client.execute(statement, Value.Struct.EMPTY, cancellation)) {
             Value.Struct row;
-            while ((row = answer.next()) != null) {
+            while ((row = result.next()) != null) {
                 rows.add(row);
             }
         } finally {

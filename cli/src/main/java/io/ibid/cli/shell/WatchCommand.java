@@ -3,7 +3,7 @@ package io.ibid.cli.shell;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class WatchCommand {
             throw CommandFailure.usage("only a SELECT can be watched");
         }
         // Run the statement once, so that an error is shown before the screen changes.
-        try (Answer first = client.execute(statement, session.arguments(), session.cancellation())) {
+        try (StatementResult first = client.execute(statement, session.arguments(), session.cancellation())) {
             first.next();
         }
         try (Screen.LiveView view = session.screen().live(statement, session.format())) {
@@ -49,8 +49,8 @@ final class WatchCommand {
         }
 
         @Override
-        public synchronized void changed(Answer answer) {
-            LiveTable state = LiveTable.of(statement, answer, last == null ? 0 : last.update() + 1);
+        public synchronized void changed(StatementResult result) {
+            LiveTable state = LiveTable.of(statement, result, last == null ? 0 : last.update() + 1);
             if (last == null || !state.isSameResult(last)) {
                 last = state;
                 view.show(state);

@@ -74,7 +74,7 @@ class ApiClientRetryTest {
         InputStream once = new ByteArrayInputStream(new byte[1]);
         HttpRequest.Builder upload =
                 client.request("attachments/upload").POST(BodyPublishers.ofInputStream(() -> once));
-        assertThat(client.refusal(client.send(upload, new Cancellation()))).hasMessage("the reason");
+        assertThat(client.rejection(client.send(upload, new Cancellation()))).hasMessage("the reason");
     }
 
     @Test

@@ -287,7 +287,7 @@ final class Features {
         LimitsHandler limits = new LimitsHandler(admission, audit);
         routes.add(Route.database(GET, "/api/v5/limits", limits::show));
         routes.add(Route.database(POST, "/api/v5/limits", limits::change));
-        AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::askOthers);
+        AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::getFromOthers);
         routes.add(Route.database(GET, "/api/v5/audit", audits::list));
         routes.add(Route.database(
                 GET, "/api/v5/backup", new BackupHandler(databases, audit, audits, sinks, options.tls())::send));

@@ -196,7 +196,7 @@ public final class Server implements HttpServer {
      */
     public void followAuthority(Consumer<X509Certificate> listener) {
         if (cluster != null) {
-            for (Value state : cluster.askOthers("/" + databases.mainId() + "/api/v5/auth/authority")
+            for (Value state : cluster.getFromOthers("/" + databases.mainId() + "/api/v5/auth/authority")
                     .values()) {
                 if (state instanceof Value.Struct fields
                         && fields.get("generation") instanceof Value.Int(long generation)) {

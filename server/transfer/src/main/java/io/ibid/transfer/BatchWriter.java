@@ -8,9 +8,9 @@ import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.InputFile;
 import io.ibid.transfer.message.CommandFailure;
@@ -136,13 +136,13 @@ final class BatchWriter implements AutoCloseable {
                 .toList();
         Value.Struct arguments =
                 Value.Struct.builder().put("documents", new Value.Array(values)).build();
-        try (Answer answer =
+        try (StatementResult result =
                 client.execute("INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
             processed += documents.size();
-            written += answer.mutatedIds().size();
+            written += result.mutatedIds().size();
             collections.add(target.collection());
-        } catch (IbidException | CommandFailure refused) {
-            throw explain(PLACE.matcher(String.valueOf(refused.getMessage())).replaceFirst(""), documents);
+        } catch (IbidException | CommandFailure rejected) {
+            throw explain(PLACE.matcher(String.valueOf(rejected.getMessage())).replaceFirst(""), documents);
         }
     }
 

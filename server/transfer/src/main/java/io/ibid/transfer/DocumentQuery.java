@@ -2,10 +2,10 @@ package io.ibid.transfer;
 
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.StatementAudit;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.regex.Matcher;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * too large is read in pages, in the order of the ids. Each page comes from a snapshot of its own.
  */
 final class DocumentQuery implements AutoCloseable {
-    private static final Pattern REFUSAL =
+    private static final Pattern TOO_LARGE =
             Pattern.compile("query result is too large: its first (\\d{1,9}) documents .*");
 
     /** The column that carries the result of {@code field_types} beside the fields of a document. */
@@ -28,7 +28,7 @@ final class DocumentQuery implements AutoCloseable {
     private final String where;
     private final Cancellation cancellation;
     private String projection;
-    private Answer answer;
+    private StatementResult result;
     /** The number of documents in a page, or 0 if all came in one response. */
     private int size;
 
@@ -48,7 +48,7 @@ final class DocumentQuery implements AutoCloseable {
         this.cancellation = cancellation;
         String alias = collection.startsWith(Names.SYSTEM) ? collection.substring(Names.SYSTEM.length()) : collection;
         this.projection = alias + ".*, field_types(" + alias + ") AS `" + TYPES + "`";
-        this.answer = whole();
+        this.result = whole();
     }
 
     /** Returns false if the server runs a release without {@code field_types}. */
@@ -59,12 +59,12 @@ final class DocumentQuery implements AutoCloseable {
     /** Returns the next document, or null after the last one. */
     @Nullable
     TypedDocument next() {
-        Value.Struct row = answer.next();
+        Value.Struct row = result.next();
         if (row == null && size > 0 && read == size) {
-            answer.close();
+            result.close();
             size += 1 + size / 4; // documents may be smaller from here on
-            answer = part();
-            row = answer.next();
+            result = part();
+            row = result.next();
         }
         if (row == null) {
             return null;
@@ -75,22 +75,22 @@ final class DocumentQuery implements AutoCloseable {
         return document;
     }
 
-    private Answer whole() {
+    private StatementResult whole() {
         try {
             String condition = where.isBlank() ? "" : " WHERE " + where;
             return client.execute(
                     "SELECT " + projection + " FROM " + collection + condition, Value.Struct.EMPTY, cancellation);
-        } catch (CommandFailure refused) {
-            if (hasTypes() && String.valueOf(refused.getMessage()).startsWith("unknown function field_types")) {
+        } catch (CommandFailure rejected) {
+            if (hasTypes() && String.valueOf(rejected.getMessage()).startsWith("unknown function field_types")) {
                 projection = "*";
                 return whole();
             }
-            size = smaller(refused);
+            size = smaller(rejected);
             return part();
         }
     }
 
-    private Answer part() {
+    private StatementResult part() {
         // Ids of different types are not comparable, but lists of them are.
         String after = last.equals(Value.MISSING) ? "TRUE" : "[_id] > [:last]";
         String condition = where.isBlank() ? after : after + " AND (" + where + ")";
@@ -102,8 +102,8 @@ final class DocumentQuery implements AutoCloseable {
             try {
                 String part = " WHERE " + condition + " ORDER BY _id LIMIT " + size;
                 return client.execute("SELECT " + projection + " FROM " + collection + part, arguments, cancellation);
-            } catch (CommandFailure refused) {
-                size = smaller(refused);
+            } catch (CommandFailure rejected) {
+                size = smaller(rejected);
             }
         }
     }
@@ -112,17 +112,17 @@ final class DocumentQuery implements AutoCloseable {
      * Returns half the number of documents that filled a response. Rethrows any failure other than a result that is too
      * large.
      */
-    private static int smaller(CommandFailure refused) {
-        Matcher tooLarge = REFUSAL.matcher(String.valueOf(refused.getMessage()));
+    private static int smaller(CommandFailure rejected) {
+        Matcher tooLarge = TOO_LARGE.matcher(String.valueOf(rejected.getMessage()));
         int fitting = tooLarge.matches() ? Integer.parseInt(tooLarge.group(1)) : 0;
         if (fitting == 0) {
-            throw refused;
+            throw rejected;
         }
         return (fitting + 1) / 2;
     }
 
     @Override
     public void close() {
-        answer.close();
+        result.close();
     }
 }

@@ -6,9 +6,9 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.statement.AccessRules;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.csv.CsvDocumentWriter;
 import io.ibid.transfer.file.DocumentWriter;
 import io.ibid.transfer.file.TypedDocument;
@@ -261,8 +261,8 @@ public final class Exporter {
 
     private List<Value.Struct> rows(String statement, Value.Struct arguments) {
         List<Value.Struct> rows = new ArrayList<>();
-        try (Answer answer = client.execute(statement, arguments, feedback.cancellation())) {
-            for (Value.Struct row = answer.next(); row != null; row = answer.next()) {
+        try (StatementResult result = client.execute(statement, arguments, feedback.cancellation())) {
+            for (Value.Struct row = result.next(); row != null; row = result.next()) {
                 rows.add(row);
             }
         }

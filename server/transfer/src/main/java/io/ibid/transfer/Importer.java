@@ -115,10 +115,10 @@ public final class Importer {
                 validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL, isEncrypted);
             }
             return source;
-        } catch (CommandFailure refusal) {
-            throw refusal.exitCode() == CommandFailure.USAGE
-                    ? refusal
-                    : CommandFailure.failure(refusal.getMessage() + ". Nothing was imported.");
+        } catch (CommandFailure rejection) {
+            throw rejection.exitCode() == CommandFailure.USAGE
+                    ? rejection
+                    : CommandFailure.failure(rejection.getMessage() + ". Nothing was imported.");
         } finally {
             warnings.reportTo(feedback::warn);
         }

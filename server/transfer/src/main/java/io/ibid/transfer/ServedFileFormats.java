@@ -33,8 +33,8 @@ public final class ServedFileFormats implements FileFormats {
             ImportChoice choice = parse(new ImportChoice(), flags);
             Importer importer = new Importer(file, name, choice.options(), served, served.isEncrypted());
             return choice.isDryRun() ? importer.dryRun() : List.of(importer.run(() -> served));
-        } catch (CommandFailure | CommandLine.ParameterException refused) {
-            throw invalid(refused);
+        } catch (CommandFailure | CommandLine.ParameterException rejected) {
+            throw invalid(rejected);
         }
     }
 
@@ -49,8 +49,8 @@ public final class ServedFileFormats implements FileFormats {
                     new PrintWriter(new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8))),
                     false,
                     format);
-        } catch (CommandFailure | CommandLine.ParameterException refused) {
-            throw invalid(refused);
+        } catch (CommandFailure | CommandLine.ParameterException rejected) {
+            throw invalid(rejected);
         }
     }
 
@@ -66,7 +66,7 @@ public final class ServedFileFormats implements FileFormats {
         return choice;
     }
 
-    private static IbidException invalid(RuntimeException refused) {
-        return new IbidException(ErrorCode.VALIDATION, String.valueOf(refused.getMessage()), refused);
+    private static IbidException invalid(RuntimeException rejected) {
+        return new IbidException(ErrorCode.VALIDATION, String.valueOf(rejected.getMessage()), rejected);
     }
 }

@@ -9,9 +9,9 @@ import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Row;
 import io.ibid.server.http.Warning;
 import io.ibid.server.transfer.Transfer;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.Progress;
 import java.io.InputStream;
 import java.util.List;
@@ -34,8 +34,8 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
 
     /** Ignores the given cancellation: the server cancels the statement itself, together with {@link #cancellation}. */
     @Override
-    public Answer execute(String statement, Value.Struct arguments, Cancellation unused) {
-        return new ServedAnswer(transfer.execute(statement, arguments));
+    public StatementResult execute(String statement, Value.Struct arguments, Cancellation unused) {
+        return new ServedResult(transfer.execute(statement, arguments));
     }
 
     @Override
@@ -51,8 +51,8 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
     }
 
     @Override
-    public @Nullable String attachmentRefusal(long length) {
-        return transfer.attachmentRefusal(length);
+    public @Nullable String attachmentRejection(long length) {
+        return transfer.attachmentRejection(length);
     }
 
     @Override
@@ -75,7 +75,7 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
         return cancellation;
     }
 
-    private record ServedAnswer(ServedDatabase.Outcome outcome) implements Answer {
+    private record ServedResult(ServedDatabase.Outcome outcome) implements StatementResult {
         @Override
         public boolean isMutation() {
             return outcome.type() == QueryType.MUTATION;

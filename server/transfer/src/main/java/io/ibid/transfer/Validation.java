@@ -11,8 +11,8 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
 import io.ibid.transfer.file.InputFile;
@@ -179,14 +179,14 @@ final class Validation {
 
     private void readDocumentLimit(DatabaseClient client) {
         String name = Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.name();
-        try (Answer answer = client.execute("SHOW " + name, Value.Struct.EMPTY)) {
-            Value.Struct row = answer.next();
+        try (StatementResult result = client.execute("SHOW " + name, Value.Struct.EMPTY)) {
+            Value.Struct row = result.next();
             if (row != null && row.get(name) instanceof Value.Int(long bytes)) {
                 documentBytesMax = bytes;
             }
-        } catch (IbidException | CommandFailure refused) { // only an administrator may read settings
+        } catch (IbidException | CommandFailure rejected) { // only an administrator may read settings
             warnings.add("cannot read " + name + ", so its default applies: "
-                    + String.valueOf(refused.getMessage()).lines().findFirst().orElse(""));
+                    + String.valueOf(rejected.getMessage()).lines().findFirst().orElse(""));
         }
     }
 
@@ -201,10 +201,10 @@ final class Validation {
 
     private void checkLength(Entry.Attachment attachment) {
         DatabaseClient client = database.get().orElse(null);
-        String refusal = client == null ? null : client.attachmentRefusal(attachment.length());
-        if (refusal != null) {
+        String rejection = client == null ? null : client.attachmentRejection(attachment.length());
+        if (rejection != null) {
             throw file.failure(
-                    attachment.line(), "the attachment has " + Count.bytes(attachment.length()) + ", and " + refusal);
+                    attachment.line(), "the attachment has " + Count.bytes(attachment.length()) + ", and " + rejection);
         }
     }
 

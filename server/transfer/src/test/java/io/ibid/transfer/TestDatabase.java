@@ -4,10 +4,10 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.LocalDatabaseClient;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.json.JsonOptions;
 import io.ibid.transfer.message.Progress;
@@ -37,7 +37,7 @@ final class TestDatabase implements AutoCloseable {
         this.folder = folder;
         this.client = new LocalDatabaseClient(database) {
             @Override
-            public String attachmentRefusal(long length) {
+            public String attachmentRejection(long length) {
                 return isRemote && length > 10 ? "the server accepts 10 B; import the archive with --data" : null;
             }
         };
@@ -109,7 +109,7 @@ final class TestDatabase implements AutoCloseable {
 
     List<Value.Struct> run(String statement, Value.Struct arguments) {
         List<Value.Struct> rows = new ArrayList<>();
-        try (Answer answer = client.execute(statement, arguments)) {
+        try (StatementResult answer = client.execute(statement, arguments)) {
             for (Value.Struct row = answer.next(); row != null; row = answer.next()) {
                 rows.add(row);
             }

@@ -62,7 +62,7 @@ public final class KafkaSinkType implements SinkType {
         if (role != Role.OPERATOR && needsOperator(requested)) {
             throw Failure.unauthorized(
                             "a feed with Kafka properties, or to the server's own brokers, needs the operator key")
-                    .refusal();
+                    .rejection();
         }
         return Value.Struct.builder()
                 .put("type", Value.of(name()))

@@ -18,11 +18,11 @@ final class AddressCheck {
 
     private static final int REACHED = -1;
 
-    private final Function<List<ServerInfo>, List<Response>> ask;
+    private final Function<List<ServerInfo>, List<Response>> requestStatus;
     private final Map<ServerInfo, Integer> failures = new HashMap<>();
 
-    AddressCheck(Function<List<ServerInfo>, List<Response>> ask) {
-        this.ask = ask;
+    AddressCheck(Function<List<ServerInfo>, List<Response>> requestStatus) {
+        this.requestStatus = requestStatus;
     }
 
     /**
@@ -35,7 +35,7 @@ final class AddressCheck {
                 .filter(server -> failures.getOrDefault(server, 0) != REACHED)
                 .toList();
         List<String> warnings = new ArrayList<>();
-        for (Response response : ask.apply(unreached)) {
+        for (Response response : requestStatus.apply(unreached)) {
             if (response.error() == null) {
                 failures.put(response.server(), REACHED);
             } else if (failures.merge(response.server(), 1, Integer::sum) == FAILURES_TO_WARN) {

@@ -122,9 +122,9 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         if (local.state() == ReplicaStatus.State.FAILED) {
             throw unavailable("cannot replicate the database " + id + ": " + local.problem());
         }
-        String refusal = joined.membership.failure();
-        if (refusal != null) {
-            throw unavailable(refusal);
+        String rejection = joined.membership.failure();
+        if (rejection != null) {
+            throw unavailable(rejection);
         }
         if (joined.addresses().isEmpty()) {
             return "Kafka's group coordinator; it needs as many brokers as offsets.topic.replication.factor says";
@@ -217,11 +217,11 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         }
         String problem = "cannot drop the database " + databaseId + ": it is the main database of ";
         if (database.equals(catalog.state().databases().getFirst())) {
-            throw Failure.conflict(problem + "the cluster").refusal();
+            throw Failure.conflict(problem + "the cluster").rejection();
         }
         for (ServerInfo server : joined().membership.servers()) {
             if (server.database().equals(database.id())) {
-                throw Failure.conflict(problem + "the server " + server.url()).refusal();
+                throw Failure.conflict(problem + "the server " + server.url()).rejection();
             }
         }
         catalog.drop(database);
@@ -255,7 +255,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         if (database == null) {
             return false;
         }
-        recovery.run(joined.replicas.slot(database), keep, joined.status.ask(joined.membership.servers(), false));
+        recovery.run(joined.replicas.slot(database), keep, joined.status.request(joined.membership.servers(), false));
         return true;
     }
 
@@ -321,7 +321,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
                         allDatabases || database.id().equals(options.main().databaseId()))
                 .toList();
         ClusterReport report = new ClusterReport(
-                joined.self.address(), joined.status.ask(joined.membership.servers(), hashes), databases);
+                joined.self.address(), joined.status.request(joined.membership.servers(), hashes), databases);
         List<Value> warnings = Stream.of(
                         halts(databases), joined.health.warnings().stream(), connection.objects().warnings().stream())
                 .flatMap(texts -> texts)

@@ -39,7 +39,7 @@ final class LocalReplicas implements Membership.Replicas {
     private final ClusterMeters meters;
     private final Member server;
     private final DataFolder data;
-    private final DroppedDatabases remains;
+    private final DroppedDatabases dropped;
 
     /** The slots by topic. */
     private final Map<String, ReplicaSlot> slots = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ final class LocalReplicas implements Membership.Replicas {
         this.meters = meters;
         this.server = server;
         this.data = new DataFolder(options);
-        this.remains = new DroppedDatabases(data, connection);
+        this.dropped = new DroppedDatabases(data, connection);
     }
 
     ReplicaSlot slot(Create database) {
@@ -138,7 +138,7 @@ final class LocalReplicas implements Membership.Replicas {
                 .filter(slot -> state.isRetired(slot.database().topic()))
                 .toList();
         obsolete.forEach(this::closeRetired);
-        remains.cleanUp(state);
+        dropped.cleanUp(state);
         obsolete.forEach(slot -> slots.remove(slot.database().topic()));
         for (Create database : state.databases()) {
             ReplicaSlot slot = slot(database);

@@ -66,7 +66,7 @@ final class Participation implements AutoCloseable {
             replicas.resignHalted();
             reconcileSoon();
         });
-        AddressCheck addresses = new AddressCheck(servers -> status.ask(servers, false));
+        AddressCheck addresses = new AddressCheck(servers -> status.request(servers, false));
         repeat(reconciler, 0, RECONCILE_SECONDS, this::reconcile);
         repeat(checker, CHECK_CONTACT_SECONDS, CHECK_CONTACT_SECONDS, () -> {
             health.checkKafka();

@@ -132,12 +132,12 @@ final class Recovery {
         String topic = catalog.createTopic(database.id());
         LOG.warn("Copying the chosen history of the database {} into the new topic {}", database.id(), topic);
         try {
-            Batch lostContents = connection
+            Batch lostBlobs = connection
                     .objects()
                     .copyAttachments(state, options.database(database.id()), database.topic(), topic);
             try (LogImport log = new LogImport(connection.openLog(options, topic))) {
                 log.write(state);
-                log.write(lostContents);
+                log.write(lostBlobs);
                 log.write(Checkpoint.disown(state));
                 log.finish();
             }
@@ -155,6 +155,6 @@ final class Recovery {
 
     private static RuntimeException conflict(Create database, String cause) {
         return Failure.conflict("cannot recover the database " + database.id() + ": " + cause)
-                .refusal();
+                .rejection();
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * before its replica has opened, and a replica that has failed is replaced. Thread-safe; only {@link #close} blocks.
  */
 final class ReplicaSlot {
-    private static final Duration CUT_OFF_TENURE = Duration.ofSeconds(10);
+    private static final Duration CUT_OFF_TERM = Duration.ofSeconds(10);
 
     private sealed interface Phase {}
 
@@ -111,7 +111,7 @@ final class ReplicaSlot {
     private boolean isCutOff() {
         return phase instanceof Open open
                 && open.replica().isCutOff()
-                && (!open.replica().isCandidate() || System.nanoTime() - assignedAtNs > CUT_OFF_TENURE.toNanos());
+                && (!open.replica().isCandidate() || System.nanoTime() - assignedAtNs > CUT_OFF_TERM.toNanos());
     }
 
     /** Returns how fit this server is to lead the database, or null if it cannot lead it. */

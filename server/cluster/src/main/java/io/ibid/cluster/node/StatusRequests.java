@@ -33,11 +33,11 @@ final class StatusRequests {
     }
 
     /** Requests the reports of all servers in parallel, and returns the responses ordered by server name. */
-    List<Response> ask(List<ServerInfo> servers, boolean hashes) {
+    List<Response> request(List<ServerInfo> servers, boolean hashes) {
         List<CompletableFuture<Response>> requests = servers.stream()
                 .sorted(Comparator.comparing(ServerInfo::name).thenComparing(ServerInfo::url))
                 .map(server -> CompletableFuture.supplyAsync(
-                        () -> ask(server, hashes),
+                        () -> request(server, hashes),
                         task -> Thread.ofPlatform().name("ibid-status").daemon().start(task)))
                 .toList();
         return requests.stream().map(CompletableFuture::join).toList();
@@ -55,7 +55,7 @@ final class StatusRequests {
 
     private void awaitAll(List<ServerInfo> servers, Predicate<Value.Struct> condition) {
         long deadlineNs = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
-        while (ask(servers, false).stream()
+        while (request(servers, false).stream()
                         .anyMatch(response -> response.error() == null && !condition.test(response.replicas()))
                 && System.nanoTime() - deadlineNs < 0
                 && !Thread.currentThread().isInterrupted()) {
@@ -63,7 +63,7 @@ final class StatusRequests {
         }
     }
 
-    private Response ask(ServerInfo server, boolean hashes) {
+    private Response request(ServerInfo server, boolean hashes) {
         if (server.address().equals(self.address())) {
             return new Response(server, report(hashes), null);
         }

@@ -107,11 +107,11 @@ public final class Join {
         }
     }
 
-    private static void abandon(JoiningFolder folder, IbidException refusal) {
+    private static void abandon(JoiningFolder folder, IbidException rejection) {
         try {
             folder.abandon();
         } catch (IbidException e) {
-            refusal.addSuppressed(e);
+            rejection.addSuppressed(e);
         }
     }
 

@@ -46,7 +46,7 @@ final class JoiningFolder {
         JoinProgress found = JoinProgress.read(path);
         boolean isForeign = found != null && !found.clusterId().equals(objects.clusterId());
         if (isForeign && found instanceof JoinProgress.Shipped) {
-            throw refusal("it has begun to join the cluster " + found.clusterId()
+            throw rejection("it has begun to join the cluster " + found.clusterId()
                     + "; start it with that cluster's key, or delete its file " + JoinProgress.FILE);
         }
         this.progress = isForeign ? null : found;
@@ -94,7 +94,7 @@ final class JoiningFolder {
         Checkpoint contents = new Checkpoint(snapshot, snapshot);
         if (!objects.store().isConfigured()) {
             contents.forEachFile((attachment, length) -> {
-                throw refusal(
+                throw rejection(
                         "it has large attachments, which a cluster keeps in its object store; add --object-store");
             });
         }
@@ -116,7 +116,7 @@ final class JoiningFolder {
                     (id, length) -> attachments.upload(local, id.toString(), SharedAttachments.IMPORT_TERM));
         } catch (IbidException e) {
             throw e.code() == ErrorCode.STORE_CORRUPT
-                    ? refusal(e.getMessage() + "; run ibid check --salvage --data " + Damage.quoted(path))
+                    ? rejection(e.getMessage() + "; run ibid check --salvage --data " + Damage.quoted(path))
                     : e;
         }
     }
@@ -132,7 +132,7 @@ final class JoiningFolder {
             try (Snapshot snapshot = storage.snapshot()) {
                 String place = place(snapshot);
                 if (!place.equals(shipped.place()) && !place.equals(Residence.CLUSTER.mark())) {
-                    throw refusal("it was changed after it had been copied into the cluster");
+                    throw rejection("it was changed after it had been copied into the cluster");
                 }
             }
             if (!isPublished() && !cluster.publish(id(), shipped.topic(), path, DatabaseDirectory.cipherOf(options))) {
@@ -182,7 +182,7 @@ final class JoiningFolder {
         }
     }
 
-    private IbidException refusal(String cause) {
+    private IbidException rejection(String cause) {
         return new IbidException(ErrorCode.VALIDATION, "cannot join the cluster with " + path + ": " + cause);
     }
 }

@@ -114,7 +114,8 @@ final class KafkaAppender {
             while (!isClosed()) {
                 byte[] sealed = key.seal(partition.topic(), queue.take());
                 var unused = producer.send(
-                        new ProducerRecord<>(partition.topic(), partition.partition(), null, sealed), this::settle);
+                        new ProducerRecord<>(partition.topic(), partition.partition(), null, sealed),
+                        this::onCompletion);
             }
         } catch (InterruptedException | InterruptException closing) {
             // The producer is closed below.
@@ -129,7 +130,7 @@ final class KafkaAppender {
         }
     }
 
-    private synchronized void settle(RecordMetadata metadata, @Nullable Exception cause) {
+    private synchronized void onCompletion(RecordMetadata metadata, @Nullable Exception cause) {
         if (cause != null) {
             fail(cause);
         } else if (!isClosed) {

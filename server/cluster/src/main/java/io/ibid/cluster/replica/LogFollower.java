@@ -267,7 +267,7 @@ final class LogFollower {
     }
 
     private void readOnce() {
-        askForEndIfNeeded();
+        fetchEndOffsetIfNeeded();
         List<ReplicationLog.Entry> entries = log.poll(POLL);
         if (!entries.isEmpty()) {
             apply(entries);
@@ -316,10 +316,10 @@ final class LogFollower {
         }
     }
 
-    private void askForEndIfNeeded() {
+    private void fetchEndOffsetIfNeeded() {
         endRequests.removeIf(CompletableFuture::isDone);
-        List<CompletableFuture<Long>> asked = List.copyOf(endRequests);
-        if (asked.isEmpty() && !monitor.get(protocol::isIdle)) {
+        List<CompletableFuture<Long>> pending = List.copyOf(endRequests);
+        if (pending.isEmpty() && !monitor.get(protocol::isIdle)) {
             return;
         }
         try {
@@ -327,7 +327,7 @@ final class LogFollower {
             report(null);
             monitor.update(() -> {
                 protocol.logReaches(end);
-                asked.forEach(request -> request.complete(end));
+                pending.forEach(request -> request.complete(end));
             });
         } catch (DivergenceException e) {
             throw e;

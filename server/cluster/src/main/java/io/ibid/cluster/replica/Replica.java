@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One database's life on one server: it follows the log, and leads when asked to. Its {@link LogFollower} keeps the
- * store up to date in every role, and its {@link Tenure} opens the database on that store for each term. Thread-safe.
+ * store up to date in every role, and its {@link LeaderTerm} opens the database on that store for each term. Thread-safe.
  */
 public final class Replica implements AutoCloseable {
     /**
@@ -52,7 +52,7 @@ public final class Replica implements AutoCloseable {
     private final Replication protocol;
     private final Monitor monitor;
     private final LogFollower follower;
-    private final Tenure tenure;
+    private final LeaderTerm leaderTerm;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private volatile boolean isClosed;
 
@@ -64,7 +64,7 @@ public final class Replica implements AutoCloseable {
         this.protocol = new Replication(address, log, new SystemClock(), new SecureRandomness());
         this.monitor = new Monitor(protocol);
         this.follower = new LogFollower(databaseId, monitor, log, store, objects, this::statusMayHaveChanged);
-        this.tenure = new Tenure(options, monitor, objects, listener, this::status, follower::fail);
+        this.leaderTerm = new LeaderTerm(options, monitor, objects, listener, this::status, follower::fail);
     }
 
     /**
@@ -84,13 +84,13 @@ public final class Replica implements AutoCloseable {
             log.close();
             throw e;
         }
-        replica.tenure.start();
+        replica.leaderTerm.start();
         replica.follower.start();
         return replica;
     }
 
     private void statusMayHaveChanged() {
-        tenure.wakeIfNeeded();
+        leaderTerm.wakeIfNeeded();
     }
 
     /**
@@ -121,7 +121,7 @@ public final class Replica implements AutoCloseable {
      * finished.
      */
     public CompletableFuture<Void> resign() {
-        return tenure.resign();
+        return leaderTerm.resign();
     }
 
     /** Returns the current status without blocking. */
@@ -148,7 +148,7 @@ public final class Replica implements AutoCloseable {
                     : ReplicaStatus.State.FAILED;
         }
         if (protocol.liveTerm() != null) {
-            return tenure.isServing() ? ReplicaStatus.State.LEADING : ReplicaStatus.State.CLAIMING;
+            return leaderTerm.isServing() ? ReplicaStatus.State.LEADING : ReplicaStatus.State.CLAIMING;
         }
         if (protocol.isClaiming()) {
             return ReplicaStatus.State.CLAIMING;
@@ -242,7 +242,7 @@ public final class Replica implements AutoCloseable {
             }
             follower.stop();
             isClosed = true;
-            tenure.stop();
+            leaderTerm.stop();
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -54,7 +54,7 @@ public final class AuthorityHandler {
         if (releases.get().stream().anyMatch(Release::isBefore030)) {
             throw Failure.conflict("cannot rotate the keys of the database " + exchange.databaseId()
                             + ": a server of release 0.2.0 would keep using the old ones; upgrade every server first")
-                    .refusal();
+                    .rejection();
         }
         Authorities rotated = rotation(exchange).rotate(clock.instant().truncatedTo(ChronoUnit.SECONDS));
         afterRotation.run();

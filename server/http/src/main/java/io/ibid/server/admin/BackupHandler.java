@@ -57,7 +57,7 @@ public final class BackupHandler {
             throw Failure.unauthorized(
                             "the backup of the main database " + exchange.databaseId()
                                     + " needs the operator key, because its CA signs the TLS certificate of the server's other databases too")
-                    .refusal();
+                    .rejection();
         }
         boolean isWholeServer = namesWholeServer(exchange, databases) && isOperator;
         boolean hasInlineErrors = hasOption(exchange, "errors", "inline");

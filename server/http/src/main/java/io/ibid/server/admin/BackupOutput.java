@@ -38,13 +38,13 @@ final class BackupOutput extends OutputStream {
     /** Writes the backup, sharing the processors with long reads. */
     Manifest writeBackup(List<BackupSource> sources) throws IOException {
         try {
-            return BackupWriter.write(sources, this, this::awaitTurn);
+            return BackupWriter.write(sources, this, this::awaitTimeSlice);
         } finally {
-            endTurn();
+            endTimeSlice();
         }
     }
 
-    private void awaitTurn() {
+    private void awaitTimeSlice() {
         if (turn == null) {
             turn = share.beginLongRead();
         }
@@ -53,7 +53,7 @@ final class BackupOutput extends OutputStream {
         }
     }
 
-    private void endTurn() {
+    private void endTimeSlice() {
         if (turn != null) {
             turn.close();
             turn = null;
@@ -70,7 +70,7 @@ final class BackupOutput extends OutputStream {
         if (!principal.isValid()) {
             throw new IOException("the key has expired or was revoked");
         }
-        endTurn();
+        endTimeSlice();
         body.write(bytes, offset, length);
     }
 

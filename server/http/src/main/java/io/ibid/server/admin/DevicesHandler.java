@@ -30,7 +30,7 @@ public final class DevicesHandler {
         OpenDatabase database = exchange.database().open();
         if (peer.toString().equals(database.peerKey()) || !database.sync().tryExpirePeer(peer)) {
             throw Failure.conflict("cannot forget " + peer + ", because it is connected")
-                    .refusal();
+                    .rejection();
         }
         database.execute(EVICT_REPORT, forgotten, ExecuteOptions.FLEXIBLE).close();
         audit.record(exchange, "device.forget", forgotten);

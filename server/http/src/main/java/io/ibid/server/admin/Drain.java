@@ -4,7 +4,7 @@ import io.helidon.http.HeaderValues;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.server.database.Databases;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Route;
@@ -56,7 +56,7 @@ public final class Drain implements Filter {
             next.run();
             return;
         }
-        requests.enter(() -> refusal(exchange));
+        requests.enter(() -> rejection(exchange));
         try {
             next.run();
         } finally {
@@ -79,11 +79,11 @@ public final class Drain implements Filter {
         }
     }
 
-    private static Refusal refusal(Exchange exchange) {
+    private static Rejection rejection(Exchange exchange) {
         exchange.response().header(HeaderValues.CONNECTION_CLOSE);
         return new Failure(503, "http/unavailable", "the server is shutting down; try again in a moment")
                 .with("Retry-After", "1")
-                .refusal();
+                .rejection();
     }
 
     /**

@@ -109,19 +109,19 @@ public final class ErasureHandler {
             case Erasure.NotFound none ->
                 throw new Failure(
                                 404, ErrorCode.STORE_ATTACHMENT_NOT_FOUND.text(), what + " was not found on this peer")
-                        .refusal();
+                        .rejection();
             case Erasure.Referenced(DocumentKey document) ->
                 throw Failure.conflict(
                                 "cannot erase " + what + ": " + describe(exchange, document)
                                         + " still refers to it, perhaps in a hidden concurrent value. Delete the document, or UNSET the field")
-                        .refusal();
+                        .rejection();
             case Erasure.Busy(String reason) ->
                 throw Failure.conflict(
                                 "cannot erase " + what + " now, because " + reason + "; try again when that has ended")
                         .with("Retry-After", "5")
-                        .refusal();
+                        .rejection();
             case Erasure.Failed(Throwable cause) ->
-                throw Failure.of(cause, Deadline.ofRequest()).refusal();
+                throw Failure.of(cause, Deadline.ofRequest()).rejection();
         };
     }
 

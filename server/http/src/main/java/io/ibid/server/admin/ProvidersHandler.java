@@ -57,7 +57,7 @@ public final class ProvidersHandler {
             throw Failure.notFound("cannot delete the provider " + name + ": the database "
                             + exchange.database().id()
                             + " has none of its own with this name; those of the server are options of serve")
-                    .refusal();
+                    .rejection();
         }
         respond(exchange, "provider.delete", name, before);
     }

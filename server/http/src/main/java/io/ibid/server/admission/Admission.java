@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The admission control of one server. Thread-safe. */
 public final class Admission implements AutoCloseable {
-    final ProcessorTurns processors = new ProcessorTurns(Runtime.getRuntime().availableProcessors());
+    final ReadScheduler processors = new ReadScheduler(Runtime.getRuntime().availableProcessors());
 
     /** The ids of the requests that need no database on this server. */
     final RequestIds serverRequestIds = new RequestIds();

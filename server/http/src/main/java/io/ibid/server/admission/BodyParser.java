@@ -8,7 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.ParsedBody;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -20,12 +20,12 @@ import java.util.function.Supplier;
  */
 final class BodyParser implements ParseBudget.Pool {
     private final FairShare.Claim claim;
-    private final Supplier<Refusal> noMemory;
+    private final Supplier<Rejection> noMemory;
 
     /** The bytes that the claim holds beyond what the budget has requested. */
     private long spareBytes;
 
-    BodyParser(FairShare.Claim claim, Supplier<Refusal> noMemory) {
+    BodyParser(FairShare.Claim claim, Supplier<Rejection> noMemory) {
         this.claim = claim;
         this.noMemory = noMemory;
     }
@@ -69,12 +69,12 @@ final class BodyParser implements ParseBudget.Pool {
         }
     }
 
-    private static Refusal tooLarge(ParseLimitException cause) {
+    private static Rejection tooLarge(ParseLimitException cause) {
         return new Failure(
                         413,
                         "http/body-too-large",
                         cause.getMessage() + "; send fewer values in one request, or raise the server's heap (-Xmx)")
-                .refusal();
+                .rejection();
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.ParsedBody;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class ClientShare implements ResourceShare {
     /**
      * Acquires one unit.
      *
-     * @throws Refusal 429 if the credential has used up its share, and 503 if other credentials have used up the
+     * @throws Rejection 429 if the credential has used up its share, and 503 if other credentials have used up the
      *     database's share
      */
     public Lease take(Resource resource) {
@@ -66,7 +66,7 @@ public final class ClientShare implements ResourceShare {
     public Lease take(Resource resource, long units) {
         FairShare.Claim claim = newClaim(resource);
         if (!tryGrow(claim, resource, units)) {
-            throw refusal(resource);
+            throw rejection(resource);
         }
         return claim;
     }
@@ -75,7 +75,7 @@ public final class ClientShare implements ResourceShare {
     public Lease await(Resource resource, Deadline deadline) throws InterruptedException {
         FairShare.Claim claim = newClaim(resource);
         if (!tryGrow(claim, resource, 1) && !claim.awaitGrowth(1, deadline.remainingMs())) {
-            throw refusal(resource);
+            throw rejection(resource);
         }
         return claim;
     }
@@ -88,14 +88,14 @@ public final class ClientShare implements ResourceShare {
         return isGranted;
     }
 
-    private Refusal refusal(Resource resource) {
+    private Rejection rejection(Resource resource) {
         countRejection(resource);
         if (admission.of(resource).heldBy(client) > 0) {
             return Failure.tooManyRequests(
                             client.credential() + " has used up its share of the server's " + resource.noun
                                     + "; try again when one of its requests has ended",
                             resource.retrySeconds)
-                    .refusal();
+                    .rejection();
         }
         return new Failure(
                         503,
@@ -103,7 +103,7 @@ public final class ClientShare implements ResourceShare {
                         "the database " + client.databaseId() + " has used up its share of the server's "
                                 + resource.noun + "; try again later")
                 .with("Retry-After", Integer.toString(resource.retrySeconds))
-                .refusal();
+                .rejection();
     }
 
     private void countRejection(Resource resource) {
@@ -125,7 +125,7 @@ public final class ClientShare implements ResourceShare {
          * Calls {@code start} once the statement may run: immediately, or later on the thread that closes another
          * worker.
          *
-         * @throws Refusal if too many statements are waiting
+         * @throws Rejection if too many statements are waiting
          */
         public void request(Runnable start) throws InterruptedException {
             starting = admission.processors.awaitStart(client);
@@ -219,18 +219,18 @@ public final class ClientShare implements ResourceShare {
         boolean isGranted = !HTTP_BODY_BUDGET_BYTES.observe(!claim.tryGrow(bytes))
                 || claim.awaitGrowth(bytes, HTTP_BODY_BUDGET_WAIT_MS.value());
         if (HTTP_BODY_BUDGET_WAIT_MS.observe(!isGranted)) {
-            throw refusal(Resource.BODY_MEMORY);
+            throw rejection(Resource.BODY_MEMORY);
         }
     }
 
     /**
      * Parses a body, and waits briefly if there is no memory for its values.
      *
-     * @throws Refusal 413 if the values need more than a single credential can get, 429 or 503 if other requests hold
+     * @throws Rejection 413 if the values need more than a single credential can get, 429 or 503 if other requests hold
      *     the memory
      */
     public ParsedBody parse(Format format, byte[] body) {
-        return new BodyParser(newClaim(Resource.PARSED_MEMORY), () -> refusal(Resource.PARSED_MEMORY))
+        return new BodyParser(newClaim(Resource.PARSED_MEMORY), () -> rejection(Resource.PARSED_MEMORY))
                 .parse(format, body);
     }
 
@@ -238,9 +238,9 @@ public final class ClientShare implements ResourceShare {
      * Returns a budget for an input that is read as a stream. The budget waits briefly when other requests hold the
      * memory.
      *
-     * @param onRefused receives the 429 or 503 when that wait times out
+     * @param onRejected receives the 429 or 503 when that wait times out
      */
-    public ParseBudget newParseBudget(String subject, Consumer<Failure> onRefused) {
+    public ParseBudget newParseBudget(String subject, Consumer<Failure> onRejected) {
         FairShare.Claim claim = newClaim(Resource.PARSED_MEMORY);
         return new ParseBudget(subject, claim.loneAmount(), ParseBudget.UNPOOLED_BYTES, new ParseBudget.Pool() {
             @Override
@@ -252,7 +252,7 @@ public final class ClientShare implements ResourceShare {
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
-                onRefused.accept(refusal(Resource.PARSED_MEMORY).failure());
+                onRejected.accept(rejection(Resource.PARSED_MEMORY).failure());
                 return false;
             }
 
@@ -268,7 +268,7 @@ public final class ClientShare implements ResourceShare {
      *
      * @param isAdministration whether the request must get through while other clients exhaust the limits. Only the
      *     limit of a tenant's own key then applies
-     * @throws Refusal 429
+     * @throws Rejection 429
      */
     public void countRequest(boolean isAdministration) {
         DatabaseAdmission.InForce own = database == null || isOperator() ? null : database.inForce();
@@ -280,7 +280,7 @@ public final class ClientShare implements ResourceShare {
             if (own != null && own.requests() != null && !isAdministration) {
                 own.requests().count("");
             }
-        } catch (Refusal e) {
+        } catch (Rejection e) {
             if (database != null) {
                 database.rateRejections.increment();
             }
@@ -309,7 +309,7 @@ public final class ClientShare implements ResourceShare {
         admission.processors.onWrite(client);
         return database == null || client.kind() != Client.Kind.RESTRICTED
                 ? Turn.FREE
-                : database.writeTurns.begin(
+                : database.writeScheduler.begin(
                         client.credential(), database.limits().writeLockMs());
     }
 

@@ -31,7 +31,7 @@ public final class DatabaseAdmission {
      */
     private static final int REST_PER_MEASUREMENT = 19;
 
-    final WriteTurns writeTurns;
+    final WriteScheduler writeScheduler;
     final RequestIds requestIds = new RequestIds();
     final LongAdder rateRejections = new LongAdder();
 
@@ -51,7 +51,7 @@ public final class DatabaseAdmission {
     DatabaseAdmission(HostedDatabase database, ScheduledExecutorService diskChecks) {
         this.database = database;
         this.diskChecks = diskChecks;
-        this.writeTurns = new WriteTurns(database.open()::isWriteLockContended);
+        this.writeScheduler = new WriteScheduler(database.open()::isWriteLockContended);
         enforce(new DatabaseLimits(database.configuration().section(SECTION)));
     }
 
@@ -128,6 +128,6 @@ public final class DatabaseAdmission {
     }
 
     public long writeLockTimeouts() {
-        return writeTurns.timeouts.sum();
+        return writeScheduler.timeouts.sum();
     }
 }

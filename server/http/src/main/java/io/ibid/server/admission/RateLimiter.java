@@ -3,7 +3,7 @@ package io.ibid.server.admission;
 import static io.ibid.server.threshold.ListenerThreshold.RATE_LIMIT_CLIENTS;
 
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,7 @@ public final class RateLimiter {
     /**
      * Counts one request.
      *
-     * @throws Refusal 429 if the client has exceeded the rate
+     * @throws Rejection 429 if the client has exceeded the rate
      */
     public void count(String client) {
         long waitNanos = buckets.take(client);
@@ -39,7 +39,7 @@ public final class RateLimiter {
                             "this " + clientKind + " has exceeded its limit of " + rate + "; retry in " + seconds
                                     + " s",
                             seconds)
-                    .refusal();
+                    .rejection();
         }
     }
 

@@ -85,7 +85,7 @@ public final class AttachmentHandler {
                                 404,
                                 "store/attachment-not-found",
                                 "the attachment " + id + " was not found on this peer")
-                        .refusal());
+                        .rejection());
     }
 
     /**
@@ -165,7 +165,7 @@ public final class AttachmentHandler {
                             "http/unsupported-media-type",
                             "the body of an upload must be " + FORM + " with a field named file, or " + BYTES + ", not "
                                     + contentType)
-                    .refusal();
+                    .rejection();
         }
         return type.equals(FORM);
     }

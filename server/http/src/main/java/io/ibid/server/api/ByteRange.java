@@ -1,7 +1,7 @@
 package io.ibid.server.api;
 
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.math.BigInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +19,7 @@ record ByteRange(long start, long end) {
      * Parses the header. Returns null if the whole blob is to be sent, because the header is malformed, names another
      * unit, or has several ranges.
      *
-     * @throws Refusal 416 if the range selects no byte of the blob
+     * @throws Rejection 416 if the range selects no byte of the blob
      */
     static @Nullable ByteRange of(String header, long length) {
         Matcher range = SINGLE.matcher(header.strip());
@@ -50,7 +50,7 @@ record ByteRange(long start, long end) {
                             "http/range-not-satisfiable",
                             "the range selects none of the attachment's " + length + " bytes")
                     .with("Content-Range", "bytes */" + length)
-                    .refusal();
+                    .rejection();
         }
         return new ByteRange(start, end);
     }

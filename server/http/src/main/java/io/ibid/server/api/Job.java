@@ -52,7 +52,7 @@ record Job(
     void check() {
         principal.requireValid();
         if (deadline.hasPassed()) {
-            throw Failure.timeout(deadline).refusal();
+            throw Failure.timeout(deadline).rejection();
         }
         if (cancelled.getAsBoolean()) {
             throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled: the client disconnected");

@@ -1,7 +1,7 @@
 package io.ibid.server.api;
 
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.routing.Exchange;
@@ -32,7 +32,7 @@ public final class LegacyHandler {
         read(exchange, LegacyRead::count);
     }
 
-    private void read(Exchange exchange, BiFunction<LegacyRead, LegacyFields, Answer> route)
+    private void read(Exchange exchange, BiFunction<LegacyRead, LegacyFields, ApiResponse> route)
             throws InterruptedException {
         exchange.reportNoEffect();
         OpenDatabase database = exchange.database().open();
@@ -47,20 +47,21 @@ public final class LegacyHandler {
         serve(exchange, (body, job) -> LegacyTransaction.run(body, database, job), LegacyHandler::forbidden);
     }
 
-    private void serve(Exchange exchange, BiFunction<LegacyFields, Job, Answer> route, UnaryOperator<Failure> failures)
+    private void serve(
+            Exchange exchange, BiFunction<LegacyFields, Job, ApiResponse> route, UnaryOperator<Failure> failures)
             throws InterruptedException {
         requests.serve(exchange, false, (body, job) -> {
             try (ParsedBody parsed = job.parse(body)) {
                 return route.apply(LegacyFields.ofBody(parsed.value()), job);
             } catch (Throwable e) { // the pool thread lives on
-                return LegacyAnswer.failed(failures.apply(Failure.of(e, job.deadline())));
+                return LegacyResponse.failed(failures.apply(Failure.of(e, job.deadline())));
             }
         });
     }
 
     /** Sends an error in the format of the routes that read. */
     public static void sendError(Exchange exchange, Failure failure) {
-        exchange.send(LegacyAnswer.failed(failure), exchange.responseFormat());
+        exchange.send(LegacyResponse.failed(failure), exchange.responseFormat());
     }
 
     /** Sends an error in the format of {@code write}. */

@@ -5,7 +5,7 @@ import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.statement.Execution;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Row;
 import io.ibid.server.http.Spool;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
     private static final int DEFAULT_LIMIT = 1_000;
 
-    Answer find(LegacyFields body) {
+    ApiResponse find(LegacyFields body) {
         LegacySelection selection =
                 body.selection().limited(body.count("limit", DEFAULT_LIMIT)).offset(body.count("offset", 0));
         for (LegacyFields term : body.has("sort") ? body.objects("sort") : List.<LegacyFields>of()) {
@@ -36,7 +36,8 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
         return documents(selection.select(), selection, row -> document(row.identity(), fields.apply(row)));
     }
 
-    private Answer documents(String statement, LegacySelection selection, Function<ResultRow, Value.Struct> document) {
+    private ApiResponse documents(
+            String statement, LegacySelection selection, Function<ResultRow, Value.Struct> document) {
         Spool rows = job.newSpool();
         try (Execution execution = execute(statement, selection)) {
             int count = runner.spool(
@@ -46,7 +47,7 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
                     },
                     job,
                     rows);
-            return answer(execution, Value.Struct.EMPTY, new LegacyAnswer.Listed("documents", count, rows));
+            return response(execution, Value.Struct.EMPTY, new LegacyResponse.Listed("documents", count, rows));
         } catch (Throwable e) {
             rows.close();
             throw e;
@@ -57,19 +58,19 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
      * Finds one document. The response's {@code fields} is null if there is no such document, or the credential may not
      * read it.
      */
-    Answer findById(LegacyFields body) {
+    ApiResponse findById(LegacyFields body) {
         LegacySelection selection = LegacySelection.of(body.text("collection"), body.value("id"));
         Function<ResultRow, Value> fields = serialization(body);
         try (Execution execution = execute(selection.select(), selection)) {
             ResultRow row = execution.next();
-            return answer(execution, document(body.value("id"), row == null ? Value.NULL : fields.apply(row)), null);
+            return response(execution, document(body.value("id"), row == null ? Value.NULL : fields.apply(row)), null);
         }
     }
 
-    Answer count(LegacyFields body) {
+    ApiResponse count(LegacyFields body) {
         LegacySelection selection = body.selection();
         try (Execution execution = execute(selection.count(), selection)) {
-            return answer(execution, Objects.requireNonNull(execution.next()).value(), null);
+            return response(execution, Objects.requireNonNull(execution.next()).value(), null);
         }
     }
 
@@ -77,9 +78,10 @@ record LegacyRead(OpenDatabase database, StatementRunner runner, Job job) {
         return database.execute(statement, selection.arguments(), job.terms().options());
     }
 
-    private static Answer answer(Execution execution, Value.Struct members, LegacyAnswer.@Nullable Listed list) {
+    private static ApiResponse response(
+            Execution execution, Value.Struct members, LegacyResponse.@Nullable Listed list) {
         long commitId = execution.commitId();
-        return LegacyAnswer.of(commitId, TypedDocument.with(members, "txnId", Value.of(commitId)), list);
+        return LegacyResponse.of(commitId, TypedDocument.with(members, "txnId", Value.of(commitId)), list);
     }
 
     private static Value.Struct document(Value id, Value fields) {

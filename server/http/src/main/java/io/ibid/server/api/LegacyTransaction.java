@@ -20,7 +20,7 @@ import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
 import io.ibid.server.api.LegacyCommand.Change;
 import io.ibid.server.api.LegacyCommand.Method;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 record LegacyTransaction(TransactionScope scope, Job job) {
     private static final TransactionOptions OPTIONS = new TransactionOptions(false, "store/write");
 
-    static Answer run(LegacyFields body, OpenDatabase database, Job job) {
+    static ApiResponse run(LegacyFields body, OpenDatabase database, Job job) {
         List<LegacyCommand> commands =
                 body.objects("commands").stream().map(LegacyCommand::parse).toList();
         Committed<List<Value.Struct>> committed = commit(commands, database, job);
@@ -42,7 +42,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         List<Value> results = Objects.requireNonNull(committed.value()).stream()
                 .<Value>map(result -> TypedDocument.with(result, "transactionId", commitId))
                 .toList();
-        return LegacyAnswer.of(
+        return LegacyResponse.of(
                 committed.commitId(), Value.Struct.of(Map.of("results", new Value.Array(results))), null);
     }
 
@@ -52,12 +52,12 @@ record LegacyTransaction(TransactionScope scope, Job job) {
             do {
                 job.check();
             } while (!turn.tryProceed());
-            Job inTurn = job.until(
+            Job scheduled = job.until(
                     job.deadline(), () -> !turn.tryProceed() || job.cancelled().getAsBoolean());
             return database.transaction(OPTIONS, scope -> {
                 try (turn) {
                     turn.onWriteLockAcquired();
-                    LegacyTransaction transaction = new LegacyTransaction(scope, inTurn);
+                    LegacyTransaction transaction = new LegacyTransaction(scope, scheduled);
                     List<Value.Struct> results =
                             commands.stream().map(transaction::run).toList();
                     job.principal().requireValid();
@@ -141,7 +141,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         FieldType before = document.type(field);
         if (field.depth() < change.steps().size()) {
             if (change.method() != Method.SET) {
-                throw refused(change, id, "only set can change a value inside the array or register " + field);
+                throw rejected(change, id, "only set can change a value inside the array or register " + field);
             }
             Value whole = replaced(document.get(field), field.depth(), change, id);
             write(LegacyWrites.set(collection, field, FieldType.REGISTER), operands(id, whole));
@@ -149,7 +149,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         }
         boolean isCounter = before == FieldType.COUNTER || before == FieldType.PN_COUNTER;
         if (change.method() == Method.INCREMENT && before != null && !isCounter) {
-            throw refused(change, id, "it is not a counter; use replaceWithCounter first");
+            throw rejected(change, id, "it is not a counter; use replaceWithCounter first");
         }
         // Without the removal, an object would merge into the old map, and a new counter would continue the old one.
         boolean overwritesRegister = change.method() == Method.SET && before == FieldType.REGISTER;
@@ -213,7 +213,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         }
         long index = ((Value.Int) step).value();
         if (!(holder instanceof Value.Array(List<Value> elements)) || index > elements.size()) {
-            throw refused(change, id, "there is no array with at least " + index + " elements");
+            throw rejected(change, id, "there is no array with at least " + index + " elements");
         }
         List<Value> changed = new ArrayList<>(elements);
         if (index == elements.size()) {
@@ -223,7 +223,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         return new Value.Array(changed);
     }
 
-    private static IbidException refused(Change change, Value id, String cause) {
+    private static IbidException rejected(Change change, Value id, String cause) {
         return new IbidException(
                 ErrorCode.VALIDATION,
                 "Cannot change " + change.path() + " of document " + Json.write(id) + ": " + cause);

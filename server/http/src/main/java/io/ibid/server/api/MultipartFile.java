@@ -2,7 +2,7 @@ package io.ibid.server.api;
 
 import io.ibid.server.http.BlockInputStream;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.io.IOException;
 import java.io.InputStream;
 import org.apache.james.mime4j.MimeException;
@@ -18,7 +18,7 @@ import org.apache.james.mime4j.stream.RecursionMode;
 /**
  * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. The stream ends
  * only when the rest of the body has proved valid, so the file of a truncated form is never stored. A bad form throws a
- * {@link Refusal} with the status 400.
+ * {@link Rejection} with the status 400.
  */
 final class MultipartFile extends BlockInputStream {
     private static final MimeConfig STRICT = MimeConfig.custom()
@@ -89,11 +89,11 @@ final class MultipartFile extends BlockInputStream {
         return count;
     }
 
-    private static Refusal malformed() {
+    private static Rejection malformed() {
         return invalid("it is truncated or malformed");
     }
 
-    private static Refusal invalid(String cause) {
-        return new Failure(400, "http/bad-request", "cannot read the multipart body: " + cause).refusal();
+    private static Rejection invalid(String cause) {
+        return new Failure(400, "http/bad-request", "cannot read the multipart body: " + cause).rejection();
     }
 }

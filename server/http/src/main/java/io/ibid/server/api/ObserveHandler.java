@@ -6,7 +6,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.EventStream;
@@ -40,7 +40,7 @@ public final class ObserveHandler implements AutoCloseable {
      * For each stream, the test of whether it must end. One thread runs all tests, since a timer in each of a thousand
      * idle streams would delay other requests.
      */
-    private final Map<LiveAnswers, BooleanSupplier> streams = new ConcurrentHashMap<>();
+    private final Map<LiveResponses, BooleanSupplier> streams = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean stopping;
@@ -53,14 +53,14 @@ public final class ObserveHandler implements AutoCloseable {
         exchange.reportNoEffect();
         long stamp = open.readLock();
         try (Lease place = exchange.share().take(Resource.LIVE_QUERIES);
-                LiveAnswers answers = new LiveAnswers(exchange.database().open(), requests.runner());
-                Answer first = requests.run(exchange, exchange.isStrict(), Format.JSON, answers::start)) {
+                LiveResponses responses = new LiveResponses(exchange.database().open(), requests.runner());
+                ApiResponse first = requests.run(exchange, exchange.isStrict(), Format.JSON, responses::start)) {
             if (first.status() == 200) {
-                watch(answers, exchange);
+                watch(responses, exchange);
                 try {
-                    stream(first, answers, exchange);
+                    stream(first, responses, exchange);
                 } finally {
-                    streams.remove(answers);
+                    streams.remove(responses);
                 }
             } else {
                 exchange.send(first, Format.JSON);
@@ -70,10 +70,10 @@ public final class ObserveHandler implements AutoCloseable {
         }
     }
 
-    private void watch(LiveAnswers answers, Exchange exchange) {
+    private void watch(LiveResponses responses, Exchange exchange) {
         ClientWatch client = exchange.client();
         client.begin();
-        streams.put(answers, () -> client.isGone() || reasonToEnd(exchange) != null);
+        streams.put(responses, () -> client.isGone() || reasonToEnd(exchange) != null);
         scheduleCheck();
     }
 
@@ -86,9 +86,9 @@ public final class ObserveHandler implements AutoCloseable {
 
     private void wakeEndedStreams() {
         try {
-            streams.forEach((answers, mustEnd) -> {
+            streams.forEach((responses, mustEnd) -> {
                 if (mustEnd.getAsBoolean()) {
-                    answers.wake();
+                    responses.wake();
                 }
             });
         } finally {
@@ -98,38 +98,39 @@ public final class ObserveHandler implements AutoCloseable {
     }
 
     /** Sends responses until one of them is an error. */
-    private void stream(Answer first, LiveAnswers answers, Exchange exchange) throws InterruptedException {
+    private void stream(ApiResponse first, LiveResponses responses, Exchange exchange) throws InterruptedException {
         EventStream events = new EventStream(exchange.response());
-        Answer answer = first;
+        ApiResponse apiResponse = first;
         while (true) {
-            try (Answer sent = answer) {
+            try (ApiResponse sent = apiResponse) {
                 events.send(sent);
             }
-            if (answer.status() != 200) {
+            if (apiResponse.status() != 200) {
                 events.end();
                 return;
             }
-            answers.requestNext();
-            answer = awaitNext(answers, events, exchange);
+            responses.requestNext();
+            apiResponse = awaitNext(responses, events, exchange);
         }
     }
 
-    private Answer awaitNext(LiveAnswers answers, EventStream events, Exchange exchange) throws InterruptedException {
+    private ApiResponse awaitNext(LiveResponses responses, EventStream events, Exchange exchange)
+            throws InterruptedException {
         while (true) {
             if (HTTP_OBSERVE_HEARTBEAT_MS.isReachedBy(events.idleMs())) {
                 events.sendHeartbeat();
             }
-            Answer answer = answers.poll(HTTP_OBSERVE_HEARTBEAT_MS.value() - events.idleMs());
+            ApiResponse apiResponse = responses.poll(HTTP_OBSERVE_HEARTBEAT_MS.value() - events.idleMs());
             // Checked after the wait, so that a result of a commit after a revocation is never sent.
             Failure end = reasonToEnd(exchange);
             if (end != null) {
-                if (answer != null) {
-                    answer.close();
+                if (apiResponse != null) {
+                    apiResponse.close();
                 }
-                return Answer.failed(QueryType.SELECT, end);
+                return ApiResponse.failed(QueryType.SELECT, end);
             }
-            if (answer != null) {
-                return answer;
+            if (apiResponse != null) {
+                return apiResponse;
             }
             if (exchange.client().isGone()) {
                 throw new ClientGoneException();

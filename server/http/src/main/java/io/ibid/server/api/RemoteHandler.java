@@ -9,7 +9,7 @@ import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.database.PerDatabase;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Deadline;
@@ -38,29 +38,29 @@ public final class RemoteHandler {
     public void execute(Exchange exchange) throws InterruptedException {
         Principal principal = exchange.principal();
         exchange.reportNoEffect();
-        try (Answer answer = run(exchange)) {
+        try (ApiResponse response = run(exchange)) {
             principal.requireValid(); // devices may have taken long to respond
-            exchange.send(answer, Format.JSON);
+            exchange.send(response, Format.JSON);
         }
     }
 
     /** Sends an error in this route's format. */
     public static void sendError(Exchange exchange, Failure failure) {
-        exchange.send(new RemoteAnswer(failure, null), Format.JSON);
+        exchange.send(new RemoteQueryResponse(failure, null), Format.JSON);
     }
 
-    private Answer run(Exchange exchange) throws InterruptedException {
+    private ApiResponse run(Exchange exchange) throws InterruptedException {
         try (Lease place = exchange.share().take(Resource.REMOTE_QUERIES)) {
             ExecuteRequest request = ExecuteRequest.of(exchange.readBody());
-            return ask(exchange, request);
+            return queryDevices(exchange, request);
         } catch (ClientGoneException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            throw Failure.of(e, Deadline.ofRequest()).refusal();
+            throw Failure.of(e, Deadline.ofRequest()).rejection();
         }
     }
 
-    private Answer ask(Exchange exchange, ExecuteRequest request) throws InterruptedException {
+    private ApiResponse queryDevices(Exchange exchange, ExecuteRequest request) throws InterruptedException {
         ServedDatabase database = databases.of(exchange.database());
         ClientWatch client = exchange.client();
         try (RemoteQueryCall call = database.remoteQuery(
@@ -83,8 +83,8 @@ public final class RemoteHandler {
             }
             Spool rows = database.newSpool();
             // A lack of memory becomes the error of one device's response.
-            try (ParseBudget budget = exchange.share().newParseBudget("one row", refusal -> {})) {
-                return RemoteAnswer.of(call.responses(), rows, budget);
+            try (ParseBudget budget = exchange.share().newParseBudget("one row", rejection -> {})) {
+                return RemoteQueryResponse.of(call.responses(), rows, budget);
             } catch (Throwable e) {
                 rows.close();
                 throw e;

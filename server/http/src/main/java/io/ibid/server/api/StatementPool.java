@@ -6,12 +6,12 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.admission.ClientShare;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Exchange;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -55,11 +55,11 @@ public final class StatementPool implements AutoCloseable {
      * Runs the work on a thread of the pool, and waits for it. Once the work has begun, this method waits until it
      * ends, because only the work knows whether something was written. A broken connection cancels it.
      *
-     * @throws Refusal 429 or 503 if too many statements are waiting, 408 if the deadline passes before the work begins,
+     * @throws Rejection 429 or 503 if too many statements are waiting, 408 if the deadline passes before the work begins,
      *     401 if the credential becomes invalid before the work begins
      * @throws ClientGoneException if the client has disconnected
      */
-    public Answer run(Exchange exchange, Deadline deadline, Function<Interest, Answer> work)
+    public ApiResponse run(Exchange exchange, Deadline deadline, Function<Interest, ApiResponse> work)
             throws InterruptedException {
         Task task = new Task(exchange.share().newWorker(), work);
         task.worker.request(() -> start(task));
@@ -68,7 +68,7 @@ public final class StatementPool implements AutoCloseable {
         } catch (InterruptedException e) { // the server stops, or the connection was idle for too long
             task.isAbandoned = true;
             task.worker.withdraw();
-            var unused = task.answer.thenAccept(Answer::close);
+            var unused = task.response.thenAccept(ApiResponse::close);
             throw e;
         }
     }
@@ -82,9 +82,9 @@ public final class StatementPool implements AutoCloseable {
         try {
             threads.execute(() -> runFrom(task));
         } catch (RejectedExecutionException e) {
-            task.answer.completeExceptionally(new Failure(503, "http/unavailable", "the server is stopping")
+            task.response.completeExceptionally(new Failure(503, "http/unavailable", "the server is stopping")
                     .with("Retry-After", "1")
-                    .refusal());
+                    .rejection());
             task.worker.close();
         }
     }
@@ -96,17 +96,17 @@ public final class StatementPool implements AutoCloseable {
         }
     }
 
-    private static Answer await(Task task, Exchange exchange, Deadline deadline) throws InterruptedException {
+    private static ApiResponse await(Task task, Exchange exchange, Deadline deadline) throws InterruptedException {
         ClientWatch client = exchange.client();
         long sinceNs = System.nanoTime();
         while (true) {
             try {
-                Answer answer = task.answer.get(ClientWatch.CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
+                ApiResponse response = task.response.get(ClientWatch.CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
                 if (task.isAbandoned) {
-                    answer.close();
+                    response.close();
                     throw new ClientGoneException();
                 }
-                return answer;
+                return response;
             } catch (TimeoutException e) {
                 client.beginIfSlow(sinceNs);
                 if (client.isGone()) {
@@ -117,11 +117,11 @@ public final class StatementPool implements AutoCloseable {
                         || !exchange.principal().isValid();
                 if (isPointless && task.worker.withdraw()) {
                     exchange.principal().requireValid();
-                    throw Failure.timeout(deadline).refusal();
+                    throw Failure.timeout(deadline).rejection();
                 }
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof Refusal refusal) {
-                    throw refusal;
+                if (e.getCause() instanceof Rejection rejection) {
+                    throw rejection;
                 }
                 throw new AssertionError("a statement task threw", e);
             }
@@ -130,12 +130,12 @@ public final class StatementPool implements AutoCloseable {
 
     private final class Task implements Interest {
         final ClientShare.Worker worker;
-        final CompletableFuture<Answer> answer = new CompletableFuture<>();
+        final CompletableFuture<ApiResponse> response = new CompletableFuture<>();
         volatile boolean isAbandoned;
 
-        private final Function<Interest, Answer> work;
+        private final Function<Interest, ApiResponse> work;
 
-        Task(ClientShare.Worker worker, Function<Interest, Answer> work) {
+        Task(ClientShare.Worker worker, Function<Interest, ApiResponse> work) {
             this.worker = worker;
             this.work = work;
         }
@@ -143,16 +143,16 @@ public final class StatementPool implements AutoCloseable {
         /** Runs the work, and frees the worker before the client gets its response and can send the next request. */
         void run(Queue<Task> next) {
             try {
-                Answer result;
+                ApiResponse result;
                 try {
                     worker.onStarted();
                     result = work.apply(this);
                 } finally {
                     closeWorker(next);
                 }
-                answer.complete(result);
+                response.complete(result);
             } catch (Throwable e) { // the waiting thread reports it
-                answer.completeExceptionally(e);
+                response.completeExceptionally(e);
             }
         }
 

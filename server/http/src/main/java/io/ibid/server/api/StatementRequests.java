@@ -7,7 +7,7 @@ import io.ibid.server.audit.Actor;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.database.PerDatabase;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.BodyMemory;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
@@ -15,9 +15,9 @@ import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.RequestBody;
-import io.ibid.server.http.StatementAnswer;
+import io.ibid.server.http.StatementResponse;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 import java.util.function.BiFunction;
@@ -57,7 +57,7 @@ public final class StatementRequests {
         try (BodyMemory memory = exchange.bodyMemory();
                 ParsedBody body = exchange.share().parse(exchange.bodyFormat(), exchange.readBytes(memory))) {
             return ServedOpenDatabase.typeOfText(ExecuteRequest.of(body.value()).statement()) == QueryType.SELECT;
-        } catch (Refusal | IbidException malformed) {
+        } catch (Rejection | IbidException malformed) {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -66,10 +66,11 @@ public final class StatementRequests {
     }
 
     /** Sends the result of {@link #run}, in the format that the client accepts. */
-    void serve(Exchange exchange, boolean strict, BiFunction<byte[], Job, Answer> task) throws InterruptedException {
+    void serve(Exchange exchange, boolean strict, BiFunction<byte[], Job, ApiResponse> task)
+            throws InterruptedException {
         Format format = exchange.responseFormat();
-        try (Answer answer = run(exchange, strict, format, task)) {
-            exchange.send(answer, format);
+        try (ApiResponse response = run(exchange, strict, format, task)) {
+            exchange.send(response, format);
         }
     }
 
@@ -78,7 +79,7 @@ public final class StatementRequests {
      *
      * @param task must not throw
      */
-    Answer run(Exchange exchange, boolean strict, Format format, BiFunction<byte[], Job, Answer> task)
+    ApiResponse run(Exchange exchange, boolean strict, Format format, BiFunction<byte[], Job, ApiResponse> task)
             throws InterruptedException {
         ServedDatabase database = databases.of(exchange.database());
         Principal principal = exchange.principal();
@@ -92,7 +93,7 @@ public final class StatementRequests {
                 awaitCommit(database, atLeast);
             }
             principal.requireValid();
-            Answer answer = pool.run(
+            ApiResponse response = pool.run(
                     exchange,
                     deadline,
                     interest -> task.apply(
@@ -107,11 +108,11 @@ public final class StatementRequests {
                                     limits,
                                     deadline,
                                     interest::isGone)));
-            if (answer instanceof StatementAnswer statement
+            if (response instanceof StatementResponse statement
                     && statement.summary().type() == QueryType.SELECT) {
                 exchange.reportNoEffect();
             }
-            return unlessRevoked(answer, exchange);
+            return unlessRevoked(response, exchange);
         }
     }
 
@@ -119,24 +120,24 @@ public final class StatementRequests {
      * Replaces the response with an error if the credential has become invalid meanwhile. The exception is a write that
      * may have happened, whose outcome the client must still learn.
      */
-    private static Answer unlessRevoked(Answer answer, Exchange exchange) {
-        boolean mayHaveWritten = !exchange.hasNoEffect() && (answer.status() < 400 || answer.status() >= 500);
+    private static ApiResponse unlessRevoked(ApiResponse response, Exchange exchange) {
+        boolean mayHaveWritten = !exchange.hasNoEffect() && (response.status() < 400 || response.status() >= 500);
         if (mayHaveWritten || exchange.principal().isValid()) {
-            return answer;
+            return response;
         }
-        answer.close();
-        throw exchange.principal().invalidated().refusal();
+        response.close();
+        throw exchange.principal().invalidated().rejection();
     }
 
     private static @Nullable Long transactionId(Exchange exchange) {
-        String text = exchange.header(StatementAnswer.TRANSACTION_ID);
+        String text = exchange.header(StatementResponse.TRANSACTION_ID);
         if (text == null) {
             return null;
         }
         try {
             return Long.valueOf(text.strip());
         } catch (NumberFormatException e) {
-            throw new Failure(400, "http/invalid-header", "X-DITTO-TXN-ID must be an integer, not " + text).refusal();
+            throw new Failure(400, "http/invalid-header", "X-DITTO-TXN-ID must be an integer, not " + text).rejection();
         }
     }
 
@@ -147,7 +148,7 @@ public final class StatementRequests {
                             "http/transaction-not-available",
                             "transaction " + commitId + " did not become available on this peer within "
                                     + HTTP_COMMIT_WAIT_MS.value() + " ms")
-                    .refusal();
+                    .rejection();
         }
     }
 }

@@ -5,15 +5,15 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_CHECK_INTERVAL_ROWS;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.audit.StatementAudit;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.Row;
 import io.ibid.server.http.Spool;
-import io.ibid.server.http.StatementAnswer;
+import io.ibid.server.http.StatementResponse;
 import io.ibid.server.http.Summary;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,35 +22,35 @@ import org.jspecify.annotations.Nullable;
 final class StatementRunner {
 
     /** Runs the statement in a body. Never throws: any failure becomes the response. */
-    Answer run(byte[] body, Job job, StatementAudit audit) {
+    ApiResponse run(byte[] body, Job job, StatementAudit audit) {
         try {
             job.principal().requireValid();
             try (ParsedBody parsed = job.parse(body)) {
                 return run(ExecuteRequest.of(parsed.value()), job, audit);
             }
         } catch (RuntimeException | StackOverflowError e) {
-            return Answer.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
+            return ApiResponse.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
         }
     }
 
-    private Answer run(ExecuteRequest request, Job job, StatementAudit audit) {
+    private ApiResponse run(ExecuteRequest request, Job job, StatementAudit audit) {
         try (ServedDatabase.Outcome outcome =
                 job.database().execute(request.statement(), request.arguments(), job.terms())) {
-            Answer answer = answer(outcome, job);
+            ApiResponse response = response(outcome, job);
             audit.onFinished(request.statement(), null);
-            return answer;
+            return response;
         } catch (Throwable e) { // the pool thread lives on; errors of the virtual machine reach the log and the client
-            QueryType type = e instanceof IbidException || e instanceof Refusal
+            QueryType type = e instanceof IbidException || e instanceof Rejection
                     ? job.database().typeOf(request.statement())
                     : QueryType.UNKNOWN;
             Failure failure = Failure.of(e, job.deadline());
             audit.onFinished(request.statement(), failure);
-            return Answer.failed(type, failure);
+            return ApiResponse.failed(type, failure);
         }
     }
 
     /** Reads the outcome's rows into a response. */
-    Answer answer(ServedDatabase.Outcome outcome, Job job) {
+    ApiResponse response(ServedDatabase.Outcome outcome, Job job) {
         Spool rows = job.newSpool();
         try {
             int count = outcome.type() == QueryType.MUTATION
@@ -64,7 +64,7 @@ final class StatementRunner {
                     null,
                     outcome.warnings(),
                     outcome.totalWarnings());
-            return new StatementAnswer(summary, rows);
+            return new StatementResponse(summary, rows);
         } catch (Throwable e) {
             rows.close();
             throw e;

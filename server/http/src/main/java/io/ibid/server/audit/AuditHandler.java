@@ -29,16 +29,16 @@ public final class AuditHandler {
     private static final long DEFAULT_LIMIT = 100;
 
     private final AuditLog log;
-    private final Function<String, Map<String, @Nullable Value>> askOthers;
+    private final Function<String, Map<String, @Nullable Value>> getFromOthers;
 
     /**
      * Creates the handler.
      *
-     * @param askOthers sends a request to all other servers of a cluster, and returns their responses by address, with
+     * @param getFromOthers sends a request to all other servers of a cluster, and returns their responses by address, with
      *     null for a server that fails
      */
-    public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> askOthers) {
-        this.askOthers = askOthers;
+    public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> getFromOthers) {
+        this.getFromOthers = getFromOthers;
         this.log = log;
     }
 
@@ -51,10 +51,10 @@ public final class AuditHandler {
         }
         String databaseId = exchange.addressesWholeServer() ? null : exchange.databaseId();
         long before = positive(exchange, "before", Long.MAX_VALUE);
-        boolean asksOthers = !exchange.principal().equals(Principal.SERVER);
+        boolean includesOthers = !exchange.principal().equals(Principal.SERVER);
         List<Value> unreachable = new ArrayList<>();
         Value.Struct.Builder page = Value.Struct.builder()
-                .put("items", new Value.Array(latest(databaseId, (int) limit, before, asksOthers, unreachable)));
+                .put("items", new Value.Array(latest(databaseId, (int) limit, before, includesOthers, unreachable)));
         if (!unreachable.isEmpty()) {
             page.put("unreachableServers", new Value.Array(unreachable));
         }
@@ -89,12 +89,12 @@ public final class AuditHandler {
      * @param unreachable receives the addresses of the servers that fail
      */
     private List<Value> latest(
-            @Nullable String databaseId, int limit, long before, boolean asksOthers, List<Value> unreachable) {
+            @Nullable String databaseId, int limit, long before, boolean includesOthers, List<Value> unreachable) {
         Set<Value> entries = new LinkedHashSet<>(log.latest(databaseId, limit, before));
-        if (asksOthers) {
+        if (includesOthers) {
             String target = (databaseId == null ? "" : "/" + databaseId) + "/api/v5/audit?limit=" + limit
                     + (before == Long.MAX_VALUE ? "" : "&before=" + before);
-            askOthers.apply(target).forEach((address, response) -> {
+            getFromOthers.apply(target).forEach((address, response) -> {
                 if (response instanceof Value.Struct page
                         && page.get("items") instanceof Value.Array(List<Value> items)) {
                     entries.addAll(items);

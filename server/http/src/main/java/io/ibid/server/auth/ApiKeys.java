@@ -11,7 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import java.security.SecureRandom;
@@ -115,7 +115,7 @@ public final class ApiKeys implements AutoCloseable {
     /**
      * Creates a key, durably. It expires with its creator at the latest.
      *
-     * @throws Refusal 409 if the name is in use, or the database has too many keys; 401 if the creator is no longer
+     * @throws Rejection 409 if the name is in use, or the database has too many keys; 401 if the creator is no longer
      *     valid
      */
     public Created create(KeyRequest request, Principal creator) {
@@ -146,11 +146,11 @@ public final class ApiKeys implements AutoCloseable {
         String problem = "cannot create the API key " + request.name() + ": ";
         if (keys.stream().anyMatch(key -> key.name().equals(request.name()))) {
             throw Failure.conflict(problem + "a key of this name exists; revoke it or choose another name")
-                    .refusal();
+                    .rejection();
         }
         if (API_KEYS.isReachedBy(keys.size())) {
             throw Failure.conflict(problem + "a database may have " + API_KEYS.value() + " keys; revoke one first")
-                    .refusal();
+                    .rejection();
         }
         IssuedKey parent = keys.stream()
                 .filter(key -> creator.name().equals(PRINCIPAL_PREFIX + key.name()))
@@ -233,7 +233,7 @@ public final class ApiKeys implements AutoCloseable {
      *
      * @param nameOrKey the key's name, or the key itself, for a user who has found a leaked key and does not know its
      *     name
-     * @throws Refusal 404
+     * @throws Rejection 404
      */
     public Revoked revoke(String nameOrKey) {
         Revoked revoked = markRevoked(byHash.values().stream()
@@ -261,18 +261,18 @@ public final class ApiKeys implements AutoCloseable {
      * Returns the error for an unknown key. The message goes into the audit log, so it never quotes a string that may
      * be a key.
      */
-    private static Refusal notFound(String nameOrKey) {
+    private static Rejection notFound(String nameOrKey) {
         return Failure.notFound(
                         ApiKey.resemblesKey(nameOrKey)
                                 ? "cannot revoke the API key: this database has no such key"
                                 : "cannot revoke the API key " + nameOrKey + ": this database has no key of that name")
-                .refusal();
+                .rejection();
     }
 
     /**
      * Returns the principal of a key, or null if the string is not a key of this database.
      *
-     * @throws Refusal 401 if the key has expired
+     * @throws Rejection 401 if the key has expired
      */
     public @Nullable Principal verify(String secret) {
         // The time of this lookup depends only on the hash, which reveals nothing about a key.
@@ -284,7 +284,7 @@ public final class ApiKeys implements AutoCloseable {
         Instant now = clock.instant();
         if (key.isExpiredAt(now)) {
             throw Failure.unauthorized("the API key " + key.name() + " expired at " + key.expiresAt())
-                    .refusal();
+                    .rejection();
         }
         recordUse(entry, now.truncatedTo(ChronoUnit.SECONDS));
         return new Principal(

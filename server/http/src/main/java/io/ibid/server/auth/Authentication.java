@@ -24,7 +24,7 @@ public final class Authentication implements Filter {
         /**
          * Returns the principal of a credential, or null if the credential is unknown or of another kind.
          *
-         * @throws Refusal 401 if there is a more specific error, for example that the credential has expired
+         * @throws Rejection 401 if there is a more specific error, for example that the credential has expired
          */
         @Nullable
         Principal verify(HostedDatabase database, String credential);
@@ -69,7 +69,7 @@ public final class Authentication implements Filter {
         String credential = credential(exchange);
         if (credential == null) {
             throw Failure.unauthorized("missing API key; send the header Authorization: Bearer KEY")
-                    .refusal();
+                    .rejection();
         }
         if (isOperatorKey.test(credential)) {
             return Principal.OPERATOR;
@@ -80,6 +80,6 @@ public final class Authentication implements Filter {
                 return principal;
             }
         }
-        throw Failure.unauthorized("invalid API key").refusal();
+        throw Failure.unauthorized("invalid API key").rejection();
     }
 }

@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.server.database.DatabaseConfiguration;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class DatabaseProviders {
      * @param user receives the providers that are then in effect. It is called once at a time, in the order of the
      *     changes
      * @throws IbidException if the definition is invalid
-     * @throws Refusal 409 if the database has too many providers
+     * @throws Rejection 409 if the database has too many providers
      */
     public String set(Value.Struct json, Consumer<IdentityProviders> user) {
         ProviderDefinition definition = ProviderDefinition.parse(json, databaseId, timeout);
@@ -115,7 +115,7 @@ public final class DatabaseProviders {
             if (DATABASE_PROVIDERS.isExceededBy(stored().with(name, json).size())) {
                 throw Failure.conflict("cannot set the provider " + name + ": a database may have "
                                 + DATABASE_PROVIDERS.value() + " of its own; delete one first")
-                        .refusal();
+                        .rejection();
             }
             configuration.update(SECTION, section -> section.with(name, json));
             own.put(name, definition);

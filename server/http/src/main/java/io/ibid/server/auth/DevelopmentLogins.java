@@ -82,9 +82,9 @@ final class DevelopmentLogins {
     }
 
     Identity authenticate(String presented, Headers request) throws LoginException {
-        String refusal = refusal(request);
-        if (refusal != null) {
-            throw LoginException.rejected(refusal);
+        String rejection = rejection(request);
+        if (rejection != null) {
+            throw LoginException.rejected(rejection);
         }
         if (token != null && !MessageDigest.isEqual(utf8(presented), utf8(token))) {
             throw LoginException.rejected(
@@ -99,7 +99,7 @@ final class DevelopmentLogins {
 
     /** Returns why this request may neither make nor use a development login, or null if it may. */
     @Nullable
-    String refusal(Headers request) {
+    String rejection(Headers request) {
         if (token != null) {
             return null;
         }

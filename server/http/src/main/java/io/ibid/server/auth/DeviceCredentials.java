@@ -166,9 +166,9 @@ public final class DeviceCredentials {
     /** Asks the provider, and returns the response to the login. */
     Value.Struct logIn(PeerKey device, String provider, String token, WantedRevocations wanted, Headers request)
             throws LoginException {
-        String refusal = database.sync().whyLoginsAreRefused();
-        if (refusal != null) {
-            throw LoginException.rejected(refusal);
+        String rejection = database.sync().whyLoginsAreRefused();
+        if (rejection != null) {
+            throw LoginException.rejected(rejection);
         }
         // Read the time first, so that a revocation that is created while the provider decides covers this login.
         long issuedAtMs = clock.millis();
@@ -246,11 +246,11 @@ public final class DeviceCredentials {
      * @param upgrade the headers of the request that opened the WebSocket
      */
     public HelloVerifier verifierFor(Headers upgrade) {
-        return new TokenVerifier(configuration.providers().development().refusal(upgrade));
+        return new TokenVerifier(configuration.providers().development().rejection(upgrade));
     }
 
     private final class TokenVerifier implements HelloVerifier {
-        private final @Nullable String developmentRefusal;
+        private final @Nullable String developmentRejection;
         private final AtomicReference<@Nullable Signed> prepared = new AtomicReference<>();
 
         /**
@@ -260,8 +260,8 @@ public final class DeviceCredentials {
          */
         private record Signed(String text, @Nullable Token token) {}
 
-        TokenVerifier(@Nullable String developmentRefusal) {
-            this.developmentRefusal = developmentRefusal;
+        TokenVerifier(@Nullable String developmentRejection) {
+            this.developmentRejection = developmentRejection;
         }
 
         @Override
@@ -280,8 +280,8 @@ public final class DeviceCredentials {
                         ErrorCode.AUTHENTICATION_FAILED,
                         "the login is missing, is signed with a retired key, or belongs to another device or database");
             }
-            if (token.development() != null && developmentRefusal != null) {
-                throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRefusal);
+            if (token.development() != null && developmentRejection != null) {
+                throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRejection);
             }
             ConnectionFailure ended = whyEnded(token);
             if (ended != null) {
@@ -308,11 +308,11 @@ public final class DeviceCredentials {
         if (DevelopmentLogins.ANY_TOKEN.equals(token.development())) {
             throw Failure.unauthorized(
                             "a development login opens the HTTP API only if the server has a --dev-token; use an API key")
-                    .refusal();
+                    .rejection();
         }
         ConnectionFailure ended = whyEnded(token);
         if (ended != null) {
-            throw Failure.unauthorized(ended.text()).refusal();
+            throw Failure.unauthorized(ended.text()).rejection();
         }
         Grant grant = token.grant();
         return new Principal("user:" + grant.userId(), Role.WRITE, grant.permissions(), validity(token));

@@ -8,7 +8,7 @@ import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -47,7 +47,7 @@ public final class KeyRotation {
     /**
      * Creates a new CA and signing key. The previous ones stay trusted.
      *
-     * @throws Refusal 409 during an overlap
+     * @throws Rejection 409 during an overlap
      */
     public Authorities rotate(Instant now) {
         return change(before -> {
@@ -55,7 +55,7 @@ public final class KeyRotation {
                 throw Failure.conflict(
                                 "cannot rotate the keys of the database " + database.databaseId() + ": the rotation of "
                                         + before.rotatedAt() + " is not complete; retire its previous keys first")
-                        .refusal();
+                        .rejection();
             }
             return before.rotated(now);
         });
@@ -64,14 +64,14 @@ public final class KeyRotation {
     /**
      * Stops trusting the previous CA and signing key.
      *
-     * @throws Refusal 409 outside an overlap
+     * @throws Rejection 409 outside an overlap
      */
     public Authorities retire() {
         return change(before -> {
             if (before.previous() == null) {
                 throw Failure.conflict("cannot retire the previous keys of the database " + database.databaseId()
                                 + ": it trusts only its current ones; rotate first")
-                        .refusal();
+                        .rejection();
             }
             return before.retired();
         });

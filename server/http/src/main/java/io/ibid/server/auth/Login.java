@@ -158,11 +158,11 @@ public final class Login {
                     instanceof Value.Struct object) {
                 return object;
             }
-            throw invalidBody().refusal();
+            throw invalidBody().rejection();
         } catch (ParseLimitException e) {
-            throw new Failure(413, "http/body-too-large", String.valueOf(e.getMessage())).refusal();
+            throw new Failure(413, "http/body-too-large", String.valueOf(e.getMessage())).rejection();
         } catch (MalformedException e) {
-            throw invalidBody().refusal();
+            throw invalidBody().rejection();
         }
     }
 

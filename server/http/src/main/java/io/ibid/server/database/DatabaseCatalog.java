@@ -95,14 +95,14 @@ public final class DatabaseCatalog {
     /**
      * Adds a database to the list.
      *
-     * @throws Refusal 409 if its folder's name is already in use
+     * @throws Rejection 409 if its folder's name is already in use
      */
     void add(String id) {
         Path folder = folder(id);
         if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
             throw Failure.conflict("cannot create the database " + id + ": " + folder
                             + " exists and does not belong to this server; move it away or choose another id")
-                    .refusal();
+                    .rejection();
         }
         state.put(LISTED, id, CREATING);
     }

@@ -11,7 +11,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -80,7 +80,7 @@ public abstract class Databases implements AutoCloseable {
     /**
      * Returns the main database.
      *
-     * @throws Refusal 503 if it is not hosted
+     * @throws Rejection 503 if it is not hosted
      */
     public HostedDatabase main() {
         return require(mainId());
@@ -108,7 +108,7 @@ public abstract class Databases implements AutoCloseable {
     /**
      * Returns the hosted database with this id.
      *
-     * @throws Refusal 503 if the database is not hosted
+     * @throws Rejection 503 if the database is not hosted
      */
     public HostedDatabase require(String id) {
         HostedDatabase database = hosted.get(id);
@@ -118,9 +118,9 @@ public abstract class Databases implements AutoCloseable {
         return database;
     }
 
-    public static Refusal notHosted(String id) {
+    public static Rejection notHosted(String id) {
         return Failure.unavailable("the database " + id + " is not open on this server")
-                .refusal();
+                .rejection();
     }
 
     /** Returns the ids of all databases, hosted or not. */
@@ -140,7 +140,7 @@ public abstract class Databases implements AutoCloseable {
     /**
      * See {@link #spellingOf}.
      *
-     * @throws Refusal 503 if the database could not be opened
+     * @throws Rejection 503 if the database could not be opened
      */
     public @Nullable String resolve(String id) {
         return spellingOf(id);
@@ -174,7 +174,7 @@ public abstract class Databases implements AutoCloseable {
      *
      * @return its id, which is in lower case if it is a UUID
      * @throws IbidException {@code validation/invalid} for an id that is malformed or reserved
-     * @throws Refusal 409 if the id or its folder is in use, or the server has too many databases
+     * @throws Rejection 409 if the id or its folder is in use, or the server has too many databases
      */
     public abstract String create(String requestedId) throws InterruptedException;
 
@@ -182,7 +182,7 @@ public abstract class Databases implements AutoCloseable {
      * Ends the requests and sessions of a database, and deletes its data.
      *
      * @return its id, as it was spelled at its creation
-     * @throws Refusal 404 if there is no such database, 409 for the main one
+     * @throws Rejection 404 if there is no such database, 409 for the main one
      */
     public abstract String drop(String requestedId);
 
@@ -240,17 +240,17 @@ public abstract class Databases implements AutoCloseable {
         }
         if (DATABASES.isReachedBy(ids().size())) {
             throw Failure.conflict(problem + "a server may have " + DATABASES.value() + " databases; drop one first")
-                    .refusal();
+                    .rejection();
         }
         return id;
     }
 
-    protected final Refusal taken(String id) {
+    protected final Rejection taken(String id) {
         String existing = Objects.requireNonNullElse(spellingOf(id), id);
         String cause =
                 existing.equals(id) ? "it exists already" : "its id differs only by case from that of " + existing;
         return Failure.conflict("cannot create the database " + id + ": " + cause)
-                .refusal();
+                .rejection();
     }
 
     /** Checks that a database can be dropped, and returns its id as it was spelled at its creation. */
@@ -261,13 +261,13 @@ public abstract class Databases implements AutoCloseable {
         }
         if (id.equals(mainId())) {
             throw Failure.conflict("cannot drop the database " + requestedId + ": it is the server's main database")
-                    .refusal();
+                    .rejection();
         }
         return id;
     }
 
-    protected static Refusal nothingToDrop(String id) {
+    protected static Rejection nothingToDrop(String id) {
         return Failure.notFound("cannot drop the database " + id + ": this server has no such database")
-                .refusal();
+                .rejection();
     }
 }

@@ -3,7 +3,7 @@ package io.ibid.server.database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -67,7 +67,7 @@ public final class HostRouting {
      * Returns the id of the database that the host names, or null for a name of the server itself. For a name below a
      * domain, this may block.
      *
-     * @throws Refusal 404 if the database does not exist, 503 if it could not be opened
+     * @throws Rejection 404 if the database does not exist, 503 if it could not be opened
      */
     public @Nullable String resolve(@Nullable String host) {
         String label = label(host);
@@ -76,13 +76,13 @@ public final class HostRouting {
         }
         String id = domains.isEmpty() ? databases.resolve(label) : databases.resolveCurrent(label);
         if (id == null && !domains.isEmpty()) {
-            throw Failure.notFound("this server has no database " + label).refusal();
+            throw Failure.notFound("this server has no database " + label).rejection();
         }
         if (id == null && databases.dropsOf(label) > 0) {
             throw Failure.notFound(
                             "this server has no database " + label + " any more; if the host name is the server's own,"
                                     + " name the database in the path, or start the server with --database-domain")
-                    .refusal();
+                    .rejection();
         }
         return id;
     }
@@ -106,7 +106,7 @@ public final class HostRouting {
     /**
      * Checks that a new database would not capture requests for the main database.
      *
-     * @throws Refusal 409 if the id is the first label of this host, or of a host from {@link #noteOwn}
+     * @throws Rejection 409 if the id is the first label of this host, or of a host from {@link #noteOwn}
      */
     public void requireUnused(String id, @Nullable String host) {
         String label = id.toLowerCase(Locale.ROOT);
@@ -116,7 +116,7 @@ public final class HostRouting {
                             "cannot create the database " + id
                                     + ": clients reach the main database by a host name that begins with " + label
                                     + ", and it would get their requests; choose another id, or start the server with --database-domain")
-                    .refusal();
+                    .rejection();
         }
     }
 

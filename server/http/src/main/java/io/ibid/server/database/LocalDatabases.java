@@ -74,7 +74,7 @@ public final class LocalDatabases extends Databases {
                             503,
                             "http/unavailable",
                             "the database " + id + " could not be opened; see the server's log")
-                    .refusal();
+                    .rejection();
         }
         return spellingOf(id);
     }
@@ -161,7 +161,7 @@ public final class LocalDatabases extends Databases {
                                 "http/unavailable",
                                 "cannot back up all databases, because " + String.join(", ", unavailable.keySet())
                                         + " could not be opened; repair or drop it, or back up each of the others with --database")
-                        .refusal();
+                        .rejection();
             }
             sources.add(main.backupSource());
             further().forEach(database -> sources.add(database.open().backupSource()));

@@ -53,13 +53,13 @@ public final class Feeds implements AutoCloseable {
     /**
      * Returns a feed's delivery.
      *
-     * @throws io.ibid.server.http.Refusal 404
+     * @throws io.ibid.server.http.Rejection 404
      */
     Delivery get(String name) {
         Running running = byName.get(name);
         if (running == null) {
             throw Failure.notFound("the database " + database.databaseId() + " has no feed " + name)
-                    .refusal();
+                    .rejection();
         }
         return running.delivery;
     }
@@ -67,13 +67,13 @@ public final class Feeds implements AutoCloseable {
     /**
      * Creates a feed, and starts its delivery.
      *
-     * @throws io.ibid.server.http.Refusal 409 if the name is in use
+     * @throws io.ibid.server.http.Rejection 409 if the name is in use
      */
     void create(FeedDefinition definition, boolean backfills) throws InterruptedException {
         change(() -> {
             if (byName.containsKey(definition.name())) {
                 throw Failure.conflict("cannot create the feed " + definition.name() + ": it exists already")
-                        .refusal();
+                        .rejection();
             }
             database.feeds().create(definition, backfills);
         });
@@ -96,7 +96,7 @@ public final class Feeds implements AutoCloseable {
      * Skips the event at which a feed fails, and returns it.
      *
      * @param isMeant whether the failing event is the one that the caller means
-     * @throws io.ibid.server.http.Refusal 409 if it is another event, or if no event causes a failure
+     * @throws io.ibid.server.http.Rejection 409 if it is another event, or if no event causes a failure
      */
     FailedEvent skip(String name, Role role, Predicate<FailedEvent> isMeant) throws InterruptedException {
         changes.lockInterruptibly();
@@ -109,7 +109,7 @@ public final class Feeds implements AutoCloseable {
                         ? "it fails at another one, " + event
                         : problem == null ? "it is not failing" : "no event causes its failure: " + problem.message();
                 throw Failure.conflict("cannot skip the event of the feed " + name + ": " + cause)
-                        .refusal();
+                        .rejection();
             }
             delivery.skip(event);
             return event;
@@ -121,7 +121,7 @@ public final class Feeds implements AutoCloseable {
     /**
      * Returns the delivery of a feed that this role may change.
      *
-     * @throws io.ibid.server.http.Refusal 404, or 401 for a feed that only the operator could have created
+     * @throws io.ibid.server.http.Rejection 404, or 401 for a feed that only the operator could have created
      */
     private Delivery changeable(String name, Role role) {
         Delivery delivery = get(name);
@@ -129,7 +129,7 @@ public final class Feeds implements AutoCloseable {
             throw Failure.unauthorized("changing or deleting the feed " + name
                             + " needs the operator key, because its sink uses the"
                             + " operator's properties or the server's own brokers")
-                    .refusal();
+                    .rejection();
         }
         return delivery;
     }

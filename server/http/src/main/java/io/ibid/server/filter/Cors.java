@@ -6,7 +6,7 @@ import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import java.util.Collection;
@@ -76,7 +76,7 @@ public final class Cors implements Filter {
      * Checks the origin of a WebSocket request. Browsers apply no CORS to WebSockets, so the server must decide.
      * Clients that send no origin, and this server's own pages, always pass.
      *
-     * @throws Refusal for a page of another origin that is not allowed
+     * @throws Rejection for a page of another origin that is not allowed
      */
     void checkUpgrade(Headers request) {
         String origin = request.first(HeaderNames.ORIGIN).orElse(null);
@@ -106,12 +106,12 @@ public final class Cors implements Filter {
                 || authority.equalsIgnoreCase(host + defaultPort);
     }
 
-    private static Refusal notAllowed(String origin) {
+    private static Rejection notAllowed(String origin) {
         return new Failure(
                         403,
                         "http/origin-not-allowed",
                         "pages of " + origin + " may not call this server; allow them with --cors-origin")
-                .refusal();
+                .rejection();
     }
 
     private static boolean isPreflight(Exchange exchange) {

@@ -33,7 +33,7 @@ public final class RepeatedRequests implements Filter {
                             "http/repeated-request",
                             "a request with this X-Ibid-Request-Id has arrived before, so this one was not run;"
                                     + " check whether the first one has taken effect")
-                    .refusal();
+                    .rejection();
         }
         exchange.onNoEffect(() -> ids.remove(credential, id));
         try {

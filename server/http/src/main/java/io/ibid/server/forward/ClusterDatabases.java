@@ -96,7 +96,7 @@ final class ClusterDatabases extends Databases {
         try {
             cluster.refresh();
         } catch (IbidException e) {
-            throw Failure.of(e, Deadline.ofRequest()).refusal();
+            throw Failure.of(e, Deadline.ofRequest()).rejection();
         }
     }
 

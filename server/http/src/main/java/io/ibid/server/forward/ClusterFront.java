@@ -207,17 +207,17 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
      * Sends a request to all other servers in parallel, as {@link #get} does. A server that fails has null in place of
      * its JSON.
      */
-    public Map<String, @Nullable Value> askOthers(String target) {
-        Map<String, CompletableFuture<@Nullable Value>> asked = new TreeMap<>();
+    public Map<String, @Nullable Value> getFromOthers(String target) {
+        Map<String, CompletableFuture<@Nullable Value>> pending = new TreeMap<>();
         for (String member : cluster.members()) {
             if (!member.equals(address)) {
-                asked.put(
+                pending.put(
                         member,
                         CompletableFuture.supplyAsync(() -> jsonOrNull(member, target), Thread::startVirtualThread));
             }
         }
         Map<String, @Nullable Value> replies = new TreeMap<>();
-        asked.forEach((member, reply) -> replies.put(member, reply.join()));
+        pending.forEach((member, reply) -> replies.put(member, reply.join()));
         return replies;
     }
 

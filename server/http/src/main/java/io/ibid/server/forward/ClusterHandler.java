@@ -69,7 +69,7 @@ public final class ClusterHandler {
         }
         if (!cluster.recover(id, keep.equals("log") ? Cluster.History.LOG : Cluster.History.REPLICA)) {
             throw Failure.notFound("cannot recover the database " + id + ": it does not exist")
-                    .refusal();
+                    .rejection();
         }
         Value.Struct decision = Value.Struct.builder()
                 .put("id", Value.of(id))

@@ -9,7 +9,7 @@ import io.helidon.websocket.WsListener;
 import io.ibid.peer.transport.http.WebSocketFrame;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.TcpConnection;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.sync.ByteTunnel;
 import io.ibid.server.sync.DeviceRouter;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class DeviceForwarding implements DeviceRouter {
         Thread.ofVirtual().name("cluster-tcp-from-device").start(() -> {
             try {
                 serve(device);
-            } catch (IOException | Refusal | InterruptedException e) {
+            } catch (IOException | Rejection | InterruptedException e) {
                 LOG.debug("The connection of a device to the peer port has ended: {}", e.getMessage());
                 close(device);
             }

@@ -68,11 +68,11 @@ final class Fence implements ResponseGuard {
             if (mayHaveWritten()) {
                 throw Failure.outcomeUnknown(
                                 "the request was interrupted on the leader of the database " + database.id())
-                        .refusal();
+                        .rejection();
             }
             if (database.isReleased()) {
                 throw Failure.unavailable("the leader of the database " + database.id() + " has changed")
-                        .refusal();
+                        .rejection();
             }
             if (isMultiStep()) {
                 awaitBarrier(term.barrier().mark(), true);
@@ -110,7 +110,7 @@ final class Fence implements ResponseGuard {
             throw (hasRun && RouteKind.mayWrite(exchange)
                             ? Failure.outcomeUnknown(String.valueOf(e.getMessage()))
                             : Failure.of(e, Deadline.ofRequest()))
-                    .refusal();
+                    .rejection();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CloseConnectionException("the server is stopping", e);

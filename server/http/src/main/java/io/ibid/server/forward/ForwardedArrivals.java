@@ -51,7 +51,7 @@ final class ForwardedArrivals implements Filter, DeviceRouter {
             throw Failure.unavailable("the server that received the request does not know the database "
                             + exchange.databaseId() + " yet")
                     .with("Connection", "close")
-                    .refusal();
+                    .rejection();
         }
         return chosen;
     }

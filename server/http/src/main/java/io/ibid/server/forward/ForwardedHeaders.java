@@ -8,7 +8,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -107,9 +107,9 @@ final class ForwardedHeaders {
         return new PeerAddress(client.getHostAddress().split("%", 2)[0], port);
     }
 
-    static Refusal misdirected(String databaseId) {
+    static Rejection misdirected(String databaseId) {
         return new Failure(MISDIRECTED, "cluster/not-leader", "this server does not lead the database " + databaseId)
                 .with("Connection", "close")
-                .refusal();
+                .rejection();
     }
 }

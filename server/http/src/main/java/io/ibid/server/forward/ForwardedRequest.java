@@ -75,7 +75,7 @@ final class ForwardedRequest {
      * Forwards the request, and returns the status of the response once the client has it.
      *
      * @throws IOException if another attempt is safe
-     * @throws Refusal 504 if the request may have written, 503 if it has not written but cannot be repeated
+     * @throws Rejection 504 if the request may have written, 503 if it has not written but cannot be repeated
      */
     int sendTo(String leader) throws IOException {
         phase = Phase.UNSENT;
@@ -112,7 +112,7 @@ final class ForwardedRequest {
         if (phase == Phase.RELAYING) {
             return new CloseConnectionException("the forwarded response is incomplete", cause);
         }
-        return (mayHaveWritten() ? Failure.outcomeUnknown(lost(cause)) : Failure.unavailable(lost(cause))).refusal();
+        return (mayHaveWritten() ? Failure.outcomeUnknown(lost(cause)) : Failure.unavailable(lost(cause))).rejection();
     }
 
     private String lost(IOException cause) {
@@ -179,7 +179,7 @@ final class ForwardedRequest {
         Response response = Response.readInterimOrFinal(connection.in());
         if (response.status() != 100) {
             if (response.status() != ForwardedHeaders.MISDIRECTED) {
-                RequestBody.refuse(exchange.request());
+                RequestBody.reject(exchange.request());
                 exchange.response().header(HeaderValues.CONNECTION_CLOSE);
             }
             return response;
@@ -188,7 +188,7 @@ final class ForwardedRequest {
         exchange.response().header(HeaderValues.CONNECTION_CLOSE);
         try {
             upload(connection, length);
-        } catch (IOException refusedEarly) {
+        } catch (IOException rejectedEarly) {
             // The leader may have sent an error response before it closed the connection.
             return Response.read(connection.in());
         }

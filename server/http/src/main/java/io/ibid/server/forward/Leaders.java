@@ -38,7 +38,7 @@ final class Leaders {
      * Waits until this server leads the database, or an attempt at another leader succeeds. A new leader is tried even
      * after the wait has expired, since a paused predecessor may have used up the time.
      *
-     * @throws Refusal 503 if the wait expires or the database is halted, 404 if the database is dropped meanwhile
+     * @throws Rejection 503 if the wait expires or the database is halted, 404 if the database is dropped meanwhile
      */
     <T> Found<T> reach(String databaseId, Attempt<T> attempt) throws InterruptedException {
         LeaderWait wait = new LeaderWait();
@@ -46,7 +46,7 @@ final class Leaders {
         while (true) {
             if (cluster.isHalted(databaseId)) {
                 throw Failure.unavailable("the database " + databaseId + " is halted: " + ClusterDatabases.HALTED)
-                        .refusal();
+                        .rejection();
             }
             String leader = cluster.leaderOf(databaseId);
             Term term = databases.term(databaseId);
@@ -61,12 +61,12 @@ final class Leaders {
             }
             if (databases.resolve(databaseId) == null) {
                 throw Failure.notFound("the database " + databaseId + " was dropped")
-                        .refusal();
+                        .rejection();
             }
             if (Objects.equals(leader, cluster.leaderOf(databaseId))) {
                 if (wait.hasExpired()) {
                     throw Failure.unavailable("the database " + databaseId + " " + problem)
-                            .refusal();
+                            .rejection();
                 }
                 wait.pause();
             }

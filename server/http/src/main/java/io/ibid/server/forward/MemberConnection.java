@@ -50,7 +50,7 @@ final class MemberConnection implements AutoCloseable {
     /** The number of threads that are waiting for the other server. */
     private final AtomicInteger waiting = new AtomicInteger();
 
-    private volatile long lastHeardNs = System.nanoTime();
+    private volatile long lastReceivedNs = System.nanoTime();
     private volatile @Nullable String abortReason;
 
     MemberConnection(String address) throws IOException {
@@ -112,7 +112,7 @@ final class MemberConnection implements AutoCloseable {
                     if (count < 0) {
                         throw new EOFException("the connection was closed");
                     }
-                    lastHeardNs = System.nanoTime();
+                    lastReceivedNs = System.nanoTime();
                     return count;
                 } catch (SocketTimeoutException silent) {
                     onSilence.run();
@@ -154,11 +154,11 @@ final class MemberConnection implements AutoCloseable {
      * Returns whether a thread is waiting for the other server, and that server has sent nothing since the given time.
      */
     boolean isSilentSince(long nanos) {
-        return waiting.get() > 0 && lastHeardNs - nanos < 0;
+        return waiting.get() > 0 && lastReceivedNs - nanos < 0;
     }
 
     long idleMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs);
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReceivedNs);
     }
 
     /**

@@ -4,7 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
@@ -53,9 +53,9 @@ final class ResponseRelay extends OutputStream {
             throw new IOException("an event is incomplete");
         }
         ByteWriter event = new ByteWriter().bytes("data: ".getBytes(StandardCharsets.UTF_8));
-        try (Answer answer = Answer.failed(QueryType.SELECT, failure)) {
-            event.bytes(answer.head(Format.JSON));
-            answer.tail(Format.JSON, event::bytes);
+        try (ApiResponse apiResponse = ApiResponse.failed(QueryType.SELECT, failure)) {
+            event.bytes(apiResponse.head(Format.JSON));
+            apiResponse.tail(Format.JSON, event::bytes);
         }
         out.write(event.bytes("\n\n".getBytes(StandardCharsets.UTF_8)).toByteArray());
         out.close();

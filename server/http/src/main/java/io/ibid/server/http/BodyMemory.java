@@ -5,7 +5,7 @@ public interface BodyMemory extends AutoCloseable {
     /**
      * Reserves memory for a buffer of this size, replacing any smaller reservation.
      *
-     * @throws Refusal 429 or 503 if no memory becomes free in time
+     * @throws Rejection 429 or 503 if no memory becomes free in time
      */
     void cover(int bytes) throws InterruptedException;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Supplier;
 
-/** Throws a {@link Refusal} once more bytes than a limit were read. Closing it leaves its source open. */
+/** Throws a {@link Rejection} once more bytes than a limit were read. Closing it leaves its source open. */
 public final class BoundedStream extends InputStream {
     private final InputStream in;
     private final Limit limit;
@@ -34,7 +34,7 @@ public final class BoundedStream extends InputStream {
     private void add(int count) {
         total += count;
         if (limit.isExceededBy(total)) {
-            throw tooLarge.get().refusal();
+            throw tooLarge.get().rejection();
         }
     }
 }

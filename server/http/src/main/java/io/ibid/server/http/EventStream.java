@@ -36,14 +36,14 @@ public final class EventStream {
         out = new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS);
     }
 
-    public void send(Answer answer) {
+    public void send(ApiResponse apiResponse) {
         write(DATA);
-        write(answer.head(Format.JSON));
-        Spool rows = answer.rows();
+        write(apiResponse.head(Format.JSON));
+        Spool rows = apiResponse.rows();
         if (rows != null) {
             transmit(() -> rows.sendTo(out));
         }
-        answer.tail(Format.JSON, this::write);
+        apiResponse.tail(Format.JSON, this::write);
         finish(END_OF_EVENT);
     }
 

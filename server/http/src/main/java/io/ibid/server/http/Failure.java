@@ -74,14 +74,14 @@ public record Failure(int status, String code, String description, Map<String, S
         return new Failure(404, "http/not-found", description);
     }
 
-    public Refusal refusal() {
-        return new Refusal(this);
+    public Rejection rejection() {
+        return new Rejection(this);
     }
 
     /** Maps an exception of the database to an HTTP failure. Failures that the client has not caused are logged. */
     public static Failure of(Throwable cause, Deadline deadline) {
-        if (cause instanceof Refusal refusal) {
-            return refusal.failure();
+        if (cause instanceof Rejection rejection) {
+            return rejection.failure();
         }
         if (!(cause instanceof IbidException known)) {
             LOG.error("A request failed", cause);

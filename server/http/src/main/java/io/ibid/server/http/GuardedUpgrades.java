@@ -36,14 +36,14 @@ record GuardedUpgrades(
                 .contains("websocket")) {
             try {
                 guard.check(((InetSocketAddress) connection.remotePeer().address()).getAddress(), headers);
-                if (queue != null && !queue.awaitTurn()) {
-                    throw Failure.unavailable(HandshakeQueue.OVERLOADED).refusal();
+                if (queue != null && !queue.awaitAdmission()) {
+                    throw Failure.unavailable(HandshakeQueue.OVERLOADED).rejection();
                 }
-            } catch (Refusal refusal) {
-                throw refusal.ofUpgrade();
+            } catch (Rejection rejection) {
+                throw rejection.ofUpgrade();
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
-                throw Failure.unavailable("the server is stopping").refusal().ofUpgrade();
+                throw Failure.unavailable("the server is stopping").rejection().ofUpgrade();
             }
         }
     }

@@ -106,7 +106,7 @@ final class GzipDecoding implements ContentEncoding {
                 return count;
             } catch (ZipException | EOFException e) {
                 String cause = e instanceof ZipException ? e.getMessage() : "it is truncated";
-                throw new Failure(400, "http/bad-request", "cannot inflate the gzip body: " + cause).refusal();
+                throw new Failure(400, "http/bad-request", "cannot inflate the gzip body: " + cause).rejection();
             }
         }
     }

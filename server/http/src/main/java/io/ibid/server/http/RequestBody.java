@@ -25,7 +25,7 @@ public final class RequestBody {
 
     private RequestBody() {}
 
-    /** A body as it was sent, still compressed. Every failure that the client causes is a {@link Refusal}. */
+    /** A body as it was sent, still compressed. Every failure that the client causes is a {@link Rejection}. */
     public interface Raw {
         /** Works like {@link InputStream#read(byte[])}. */
         int read(byte[] piece);
@@ -68,7 +68,7 @@ public final class RequestBody {
      * Declares that the body will not be read. If the connection is closed after the response, the body is discarded
      * first, unless the client is waiting for 100 Continue.
      */
-    public static void refuse(ServerRequest request) {
+    public static void reject(ServerRequest request) {
         if (!request.headers().contains(HeaderValues.EXPECT_100)) {
             request.context().register(new Unread(open(request)));
         }
@@ -107,7 +107,7 @@ public final class RequestBody {
      * its parser threw.
      */
     private static boolean isHuge(Exception failure) {
-        return failure instanceof RequestException refused && refused.status().code() == 413;
+        return failure instanceof RequestException rejected && rejected.status().code() == 413;
     }
 
     private static Failure malformed() {
@@ -122,7 +122,7 @@ public final class RequestBody {
     /**
      * Reads the whole body into memory.
      *
-     * @throws Refusal 413 above the limit, 400 if the body is truncated, 429 or 503 if there is no memory for it
+     * @throws Rejection 413 above the limit, 400 if the body is truncated, 429 or 503 if there is no memory for it
      */
     public static byte[] read(ServerRequest request, Limits limits, BodyMemory memory) throws InterruptedException {
         long declared = request.headers().contentLength().orElse(-1);
@@ -134,7 +134,7 @@ public final class RequestBody {
      * Passes the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after
      * the response.
      *
-     * @throws Refusal {@code tooLarge} above the limit, 400 if the body is truncated, or the failure of the reader
+     * @throws Rejection {@code tooLarge} above the limit, 400 if the body is truncated, or the failure of the reader
      */
     public static <T> T stream(ServerRequest request, Limit limit, Supplier<Failure> tooLarge, Reader<T> reader)
             throws InterruptedException {
@@ -152,13 +152,13 @@ public final class RequestBody {
         InputStream in = open(request);
         try {
             if (isTooLarge) {
-                throw tooLarge.get().refusal();
+                throw tooLarge.get().rejection();
             }
             ChunkLimit.expect(limit.value());
             InputStream body = new BoundedStream(in, limit, tooLarge);
             boolean isCompressed = request.content().hasEntity() && inflates;
             return reader.read(isCompressed ? new BoundedStream(GzipDecoding.inflating(body), limit, tooLarge) : body);
-        } catch (Refusal | IbidException e) {
+        } catch (Rejection | IbidException e) {
             request.context().register(new Unread(in));
             throw closing(Failure.of(e, Deadline.ofRequest()));
         } catch (IOException | RuntimeException e) {
@@ -167,8 +167,8 @@ public final class RequestBody {
     }
 
     /** Returns an error after which the connection is closed, because the rest of the body is not read. */
-    private static Refusal closing(Failure failure) {
-        return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
+    private static Rejection closing(Failure failure) {
+        return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").rejection();
     }
 
     private static byte[] read(InputStream in, long declared, int bytesMax, BodyMemory memory)

@@ -69,7 +69,7 @@ public final class Spool implements AutoCloseable {
         int left = length;
         while (left > 0) {
             if (buffered == buffer.length) {
-                makeRoom(left);
+                ensureCapacity(left);
             }
             int count = Math.min(left, buffer.length - buffered);
             System.arraycopy(bytes, from, buffer, buffered, count);
@@ -79,7 +79,7 @@ public final class Spool implements AutoCloseable {
         }
     }
 
-    private void makeRoom(int wanted) {
+    private void ensureCapacity(int wanted) {
         if (buffer.length < memoryMax) {
             long grown = Math.max(2L * buffer.length, (long) buffered + wanted);
             buffer = Arrays.copyOf(buffer, (int) Math.min(memoryMax, grown));

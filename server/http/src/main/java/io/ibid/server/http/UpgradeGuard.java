@@ -10,7 +10,7 @@ public interface UpgradeGuard {
     /**
      * Checks a request for a WebSocket.
      *
-     * @throws Refusal if the client may not open one
+     * @throws Rejection if the client may not open one
      */
     void check(InetAddress connected, Headers headers);
 }

@@ -16,7 +16,7 @@ import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Limits;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.RequestBody;
 import java.util.List;
 
@@ -85,7 +85,7 @@ public final class Dispatcher implements Handler {
                     exchange.releaseBody();
                 }
             }
-        } catch (Refusal | IbidException e) {
+        } catch (Rejection | IbidException e) {
             if (exchange.response().isSent()) {
                 throw new CloseConnectionException("the request failed after its response had begun", e);
             }

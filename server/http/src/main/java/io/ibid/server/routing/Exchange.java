@@ -15,7 +15,7 @@ import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.BodyMemory;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
@@ -23,7 +23,7 @@ import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.Spool;
 import java.io.IOException;
@@ -108,11 +108,11 @@ public final class Exchange {
     /**
      * Returns the route.
      *
-     * @throws Refusal 404 or 405 if there is none
+     * @throws Rejection 404 or 405 if there is none
      */
     Route requireRoute() {
         if (route == null) {
-            throw target.failure(request.prologue().method()).refusal();
+            throw target.failure(request.prologue().method()).rejection();
         }
         return route;
     }
@@ -125,7 +125,7 @@ public final class Exchange {
     /**
      * Returns the request's database.
      *
-     * @throws Refusal 503 if this server does not host it, which in a cluster can happen on the routes that need no
+     * @throws Rejection 503 if this server does not host it, which in a cluster can happen on the routes that need no
      *     leader
      */
     public HostedDatabase database() {
@@ -261,7 +261,7 @@ public final class Exchange {
         try {
             return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new Failure(400, "http/bad-request", "the path has a malformed escape in " + segment).refusal();
+            throw new Failure(400, "http/bad-request", "the path has a malformed escape in " + segment).rejection();
         }
     }
 
@@ -282,7 +282,7 @@ public final class Exchange {
     /**
      * Returns the format of the request's body.
      *
-     * @throws Refusal 415 if it is not supported
+     * @throws Rejection 415 if it is not supported
      */
     public Format bodyFormat() {
         String contentType = header(HeaderNames.CONTENT_TYPE);
@@ -292,7 +292,7 @@ public final class Exchange {
                             415,
                             "http/unsupported-media-type",
                             "the body must be application/json (UTF-8) or application/cbor, not " + contentType)
-                    .refusal();
+                    .rejection();
         }
         return format;
     }
@@ -345,13 +345,13 @@ public final class Exchange {
     /**
      * Sends a response, which the caller then closes.
      *
-     * @throws Refusal 429 or 503 if it is the large result of a read, and too many other large results are still being
+     * @throws Rejection 429 or 503 if it is the large result of a read, and too many other large results are still being
      *     sent
      */
-    public void send(Answer answer, Format format) {
-        try (Lease space = takeSpace(answer.rows())) {
-            checkResponse(answer.status());
-            writer.send(answer, format, principal);
+    public void send(ApiResponse apiResponse, Format format) {
+        try (Lease space = takeSpace(apiResponse.rows())) {
+            checkResponse(apiResponse.status());
+            writer.send(apiResponse, format, principal);
         }
     }
 
@@ -383,7 +383,7 @@ public final class Exchange {
         try {
             checkResponse(cause.status());
             return cause;
-        } catch (Refusal overruled) {
+        } catch (Rejection overruled) {
             return overruled.failure();
         }
     }
@@ -405,6 +405,6 @@ public final class Exchange {
     }
 
     void sendEnvelope(Failure failure) {
-        send(Answer.failed(QueryType.UNKNOWN, failure), responseFormat());
+        send(ApiResponse.failed(QueryType.UNKNOWN, failure), responseFormat());
     }
 }

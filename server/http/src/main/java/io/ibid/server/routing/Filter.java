@@ -4,7 +4,7 @@ package io.ibid.server.routing;
 public interface Filter {
 
     /**
-     * Calls {@code next}, sends a response itself, or throws a {@link Refusal}.
+     * Calls {@code next}, sends a response itself, or throws a {@link Rejection}.
      *
      * @param next the later filters and the handler. When it returns, the response has been sent, even if that is a
      *     failure

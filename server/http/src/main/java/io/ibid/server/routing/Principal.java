@@ -37,11 +37,11 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /**
      * Checks {@link #isValid}.
      *
-     * @throws Refusal 401 if the credential has expired or was revoked since the request began
+     * @throws Rejection 401 if the credential has expired or was revoked since the request began
      */
     public void requireValid() {
         if (!isValid()) {
-            throw invalidated().refusal();
+            throw invalidated().rejection();
         }
     }
 
@@ -83,7 +83,7 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /**
      * Checks the role.
      *
-     * @throws Refusal 401 unless the principal has this role. An administrative role also needs unrestricted
+     * @throws Rejection 401 unless the principal has this role. An administrative role also needs unrestricted
      *     permissions
      */
     public void require(Role required) {
@@ -93,7 +93,7 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /**
      * Checks an access rule.
      *
-     * @throws Refusal 401 if the role is lower than the rule's, or the permissions do not meet the rule
+     * @throws Rejection 401 if the role is lower than the rule's, or the permissions do not meet the rule
      */
     public void require(AccessRule rule) {
         Role required = Role.of(rule);
@@ -102,13 +102,13 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
                     ? "the operator key (--api-key of serve, or the key that it generated)"
                     : "a key of the role " + required.text();
             throw Failure.unauthorized("this route needs " + needed + ", but " + name + " has the role " + role.text())
-                    .refusal();
+                    .rejection();
         }
         String lack = rule.lackOf(permissions);
         if (lack != null) {
             throw Failure.unauthorized(
                             "this route needs " + lack + ", but the permissions of " + name + " are restricted")
-                    .refusal();
+                    .rejection();
         }
     }
 }

@@ -5,7 +5,7 @@ public interface ResponseGuard {
     /**
      * Checks a response with this status.
      *
-     * @throws Refusal which is sent in place of the response
+     * @throws Rejection which is sent in place of the response
      */
     void check(int status);
 }

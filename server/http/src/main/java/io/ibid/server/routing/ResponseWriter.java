@@ -11,7 +11,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.error.IbidException;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Gzip;
@@ -54,19 +54,19 @@ final class ResponseWriter {
      * Sends a response. A long one is cut off when the reader's credential becomes invalid. A short one is not, because
      * it may report a commit, and is sent at once anyway.
      */
-    void send(Answer answer, Format format, Principal reader) {
-        byte[] head = answer.head(format);
+    void send(ApiResponse apiResponse, Format format, Principal reader) {
+        byte[] head = apiResponse.head(format);
         LongAdder tailBytes = new LongAdder();
-        answer.tail(format, piece -> tailBytes.add(piece.length));
-        Spool rows = answer.rows();
-        setHeaders(answer.headers());
+        apiResponse.tail(format, piece -> tailBytes.add(piece.length));
+        Spool rows = apiResponse.rows();
+        setHeaders(apiResponse.headers());
         long length = head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum();
-        send(answer.status(), format.mediaType(), length, out -> {
+        send(apiResponse.status(), format.mediaType(), length, out -> {
             out.write(head);
             if (rows != null) {
                 rows.sendTo(rows.size() > HTTP_SPOOL_MEMORY_BYTES.value() ? reader.guard(out) : out);
             }
-            answer.tail(format, piece -> write(out, piece));
+            apiResponse.tail(format, piece -> write(out, piece));
         });
     }
 

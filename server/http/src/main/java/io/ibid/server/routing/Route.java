@@ -23,7 +23,7 @@ public record Route(Method method, String path, AccessRule rule, Scope scope, Ha
     }
 
     /**
-     * Serves a request on the connection's thread. It reports a failure by throwing a {@link Refusal} or an
+     * Serves a request on the connection's thread. It reports a failure by throwing a {@link Rejection} or an
      * {@link IbidException}.
      */
     public interface Handler {

@@ -3,7 +3,7 @@ package io.ibid.server.routing;
 import io.helidon.http.Method;
 import io.ibid.server.database.Databases;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ record Target(
                 rawPath.startsWith("/") ? rawPath : ORIGIN.matcher(rawPath).replaceFirst("/");
         try {
             return resolve(path, host, table, databases);
-        } catch (Refusal unavailable) {
+        } catch (Rejection unavailable) {
             return new Target(List.of(), List.of(), null, false, unavailable.failure());
         }
     }

@@ -14,7 +14,7 @@ public interface DeviceRouter {
      * Returns the listener that forwards the WebSocket to the database's leader, or null if this server hosts the
      * database. May block.
      *
-     * @throws Refusal if no server can accept the device now
+     * @throws Rejection if no server can accept the device now
      */
     @Nullable
     WsListener forward(String databaseId, Headers upgrade, PeerAddress client) throws InterruptedException;
@@ -22,7 +22,7 @@ public interface DeviceRouter {
     /**
      * Runs before the upgrade, if the URL names the database.
      *
-     * @throws Refusal if the device must go to another server
+     * @throws Rejection if the device must go to another server
      */
     default void admit(String databaseId) {}
 

@@ -32,7 +32,7 @@ import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Connection;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,7 @@ public final class SyncEndpoint {
         }
         String named = databases.resolveCurrent(path.substring(1, path.length() - PATH.length()));
         if (named == null) {
-            throw Failure.notFound("no database is served at " + path).refusal();
+            throw Failure.notFound("no database is served at " + path).rejection();
         }
         return named;
     }
@@ -96,7 +96,7 @@ public final class SyncEndpoint {
             String named =
                     reader.next() instanceof Message.Hello hello ? databases.resolveCurrent(hello.databaseId()) : null;
             return named != null ? named : databases.mainId();
-        } catch (IbidException | Refusal unusable) {
+        } catch (IbidException | Rejection unusable) {
             return databases.mainId();
         }
     }
@@ -140,8 +140,8 @@ public final class SyncEndpoint {
                 }
                 databaseId = named == null && databases.ids().size() == 1 ? databases.mainId() : named;
                 return Optional.empty();
-            } catch (Refusal refusal) {
-                throw refusal.ofUpgrade();
+            } catch (Rejection rejection) {
+                throw rejection.ofUpgrade();
             }
         }
 
@@ -160,7 +160,7 @@ public final class SyncEndpoint {
             try {
                 WsListener forwarded = router.forward(id, upgrade, client);
                 socket = forwarded != null ? forwarded : socketOf(databases.require(id), client);
-            } catch (Refusal unavailable) {
+            } catch (Rejection unavailable) {
                 session.close(WsCloseCodes.TRY_AGAIN_LATER, "the database is not available");
                 throw new CloseConnectionException(unavailable.failure().description(), unavailable);
             } catch (InterruptedException e) {

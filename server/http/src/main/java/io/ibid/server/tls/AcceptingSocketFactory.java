@@ -49,7 +49,7 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     @Override
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
         awaitFirstByte(plain);
-        awaitTurn();
+        awaitAdmission();
         Watchdog timeout = new Watchdog(HTTPS_HANDSHAKE_MS, () -> close(plain));
         SSLSocket secured = (SSLSocket)
                 current().createSocket(plain, new ByteArrayInputStream(new byte[] {HANDSHAKE_RECORD}), true);
@@ -68,9 +68,9 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
         }
     }
 
-    private void awaitTurn() throws IOException {
+    private void awaitAdmission() throws IOException {
         try {
-            if (!queue.awaitTurn()) {
+            if (!queue.awaitAdmission()) {
                 throw new SSLException(HandshakeQueue.OVERLOADED);
             }
         } catch (InterruptedException stopping) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * would be wasted. Thread-safe.
  */
 public final class HandshakeQueue {
-    /** The reason to report when {@link #awaitTurn} returns false. */
+    /** The reason to report when {@link #awaitAdmission} returns false. */
     public static final String OVERLOADED = "more connections arrive than the processors can serve";
 
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeQueue.class);
@@ -60,11 +60,11 @@ public final class HandshakeQueue {
     }
 
     /** Blocks until the caller may start its handshake. Returns false after a timeout. */
-    public boolean awaitTurn() throws InterruptedException {
-        CountDownLatch turn = enter();
+    public boolean awaitAdmission() throws InterruptedException {
+        CountDownLatch admission = enter();
         try {
             if (HTTPS_HANDSHAKE_QUEUE_MS.observe(
-                    !turn.await(HTTPS_HANDSHAKE_QUEUE_MS.value(), TimeUnit.MILLISECONDS))) {
+                    !admission.await(HTTPS_HANDSHAKE_QUEUE_MS.value(), TimeUnit.MILLISECONDS))) {
                 if (!hasWarned.getAndSet(true)) {
                     LOG.warn(
                             "Refusing connections that have waited too long: {}. Devices retry by themselves",
@@ -78,25 +78,25 @@ public final class HandshakeQueue {
             }
             return true;
         } finally {
-            leave(turn);
+            leave(admission);
         }
     }
 
     private synchronized CountDownLatch enter() {
-        CountDownLatch turn = new CountDownLatch(isOccupied ? 1 : 0);
+        CountDownLatch admission = new CountDownLatch(isOccupied ? 1 : 0);
         if (isOccupied) {
-            waiting.add(turn);
+            waiting.add(admission);
         }
         isOccupied = true;
-        return turn;
+        return admission;
     }
 
     /**
      * Leaves the queue, and admits the next connection if this one was admitted. A connection that is no longer in the
      * queue was admitted, even if it has just timed out.
      */
-    private synchronized void leave(CountDownLatch turn) {
-        if (!waiting.remove(turn)) {
+    private synchronized void leave(CountDownLatch admission) {
+        if (!waiting.remove(admission)) {
             isOccupied = !waiting.isEmpty();
             if (isOccupied) {
                 waiting.removeLast().countDown();

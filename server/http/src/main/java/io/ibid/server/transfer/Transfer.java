@@ -77,12 +77,12 @@ public final class Transfer {
      * Returns why an attachment of this length is rejected, or null if it is accepted. A rejection determines the
      * request's status.
      */
-    public @Nullable String attachmentRefusal(long length) {
+    public @Nullable String attachmentRejection(long length) {
         if (!limits.attachmentBytes().isExceededBy(length)) {
             return null;
         }
-        Failure refusal = limits.attachmentTooLarge();
-        databaseFailure = refusal;
+        Failure rejection = limits.attachmentTooLarge();
+        databaseFailure = rejection;
         return "this server accepts " + Failure.size(limits.attachmentBytes().value()) + " (--max-attachment)";
     }
 
@@ -90,7 +90,7 @@ public final class Transfer {
      * Returns the caller's share of the memory for parsed values. If it runs out, that determines the request's status.
      */
     public ParseBudget newParseBudget() {
-        return share.newParseBudget("one record", refusal -> databaseFailure = refusal);
+        return share.newParseBudget("one record", rejection -> databaseFailure = rejection);
     }
 
     public boolean isEncrypted() {

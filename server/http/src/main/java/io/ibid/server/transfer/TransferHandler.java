@@ -15,7 +15,7 @@ import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Limit;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.Spool;
 import io.ibid.server.routing.Exchange;
@@ -136,7 +136,7 @@ public final class TransferHandler {
                                 501,
                                 "http/not-implemented",
                                 "the HTTP listener of an application does not import or export files; use ibid import or ibid export with --url")
-                        .refusal());
+                        .rejection());
     }
 
     private static Map<String, String> options(Exchange exchange) {
@@ -206,14 +206,14 @@ public final class TransferHandler {
      * Combines a failure with the reason for cancelling. The failure of a cancelled import says how many documents were
      * already written, so the message keeps both.
      */
-    private static Refusal explain(Failure failure, @Nullable Failure reasonToCancel) {
+    private static Rejection explain(Failure failure, @Nullable Failure reasonToCancel) {
         return reasonToCancel == null
-                ? failure.refusal()
+                ? failure.rejection()
                 : new Failure(
                                 reasonToCancel.status(),
                                 reasonToCancel.code(),
                                 reasonToCancel.description() + ": " + failure.description(),
                                 reasonToCancel.headers())
-                        .refusal();
+                        .rejection();
     }
 }

@@ -5,7 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.EventStream;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.http.Spool;
 import io.ibid.server.routing.Exchange;
 import java.io.IOException;
@@ -101,8 +101,8 @@ sealed interface TransferResponse {
         public void respond(Work work) throws InterruptedException {
             try {
                 work.run(this);
-            } catch (Refusal refusal) {
-                Failure failure = exchange.guarded(refusal.failure());
+            } catch (Rejection rejection) {
+                Failure failure = exchange.guarded(rejection.failure());
                 Value error = Value.Struct.builder()
                         .put("code", Value.of(failure.code()))
                         .put("description", Value.of(failure.description()))
@@ -133,7 +133,7 @@ sealed interface TransferResponse {
             } catch (IOException e) {
                 exchange.principal().requireValid();
                 throw new Failure(500, ErrorCode.STORE_BACKEND.text(), "cannot read the buffered export: " + e)
-                        .refusal();
+                        .rejection();
             }
             sendReport(List.of());
         }

@@ -3,7 +3,7 @@ package io.ibid.server.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.server.http.Refusal;
+import io.ibid.server.http.Rejection;
 import io.ibid.testkit.FuzzTarget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class MultipartJazzerTest implements FuzzTarget {
         try (InputStream file = new MultipartFile(body, "multipart/form-data; " + lines[0])) {
             file.readAllBytes();
             return true;
-        } catch (Refusal rejected) {
+        } catch (Rejection rejected) {
             assertThat(rejected.failure().status()).isEqualTo(400);
             return false;
         }

@@ -139,10 +139,10 @@ class ServerAppTest {
                     .execute("INSERT INTO tasks DOCUMENTS ({'title': 'milk'})")
                     .close();
             ditto.getSync().start();
-            DittoException refusal = refusals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
-            assertThat(refusal).isInstanceOf(DittoException.AuthenticationException.class);
-            assertThat(refusal.getCode()).isEqualTo("authentication/failed-to-authenticate");
-            assertThat(refusal).hasMessageContaining("the token does not match the server's --dev-token");
+            DittoException rejection = refusals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            assertThat(rejection).isInstanceOf(DittoException.AuthenticationException.class);
+            assertThat(rejection.getCode()).isEqualTo("authentication/failed-to-authenticate");
+            assertThat(rejection).hasMessageContaining("the token does not match the server's --dev-token");
             try (Ditto later = app("later")) {
                 later.getAuth()
                         .setExpirationHandler((it, left) -> it.getAuth()

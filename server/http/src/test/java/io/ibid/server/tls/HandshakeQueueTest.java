@@ -26,14 +26,14 @@ public class HandshakeQueueTest {
     });
 
     private FutureTask<Boolean> occupy() {
-        FutureTask<Boolean> turn = new FutureTask<>(blocked::awaitTurn);
+        FutureTask<Boolean> turn = new FutureTask<>(blocked::awaitAdmission);
         Thread.ofPlatform().name("first").daemon().start(turn);
         isOccupied.join();
         return turn;
     }
 
     private FutureTask<Boolean> lineUp(String name) throws InterruptedException {
-        FutureTask<Boolean> turn = new FutureTask<>(blocked::awaitTurn);
+        FutureTask<Boolean> turn = new FutureTask<>(blocked::awaitAdmission);
         Thread thread = Thread.ofPlatform().name(name).daemon().start(turn);
         Wait.until(() -> thread.getState() == Thread.State.TIMED_WAITING);
         return turn;
@@ -58,20 +58,21 @@ public class HandshakeQueueTest {
         try (Tuning.Scope scope =
                 Tuning.production().with(HTTPS_HANDSHAKE_QUEUE_MS, 1).install()) {
             FutureTask<Boolean> first = occupy();
-            assertThat(blocked.awaitTurn()).isFalse();
+            assertThat(blocked.awaitAdmission()).isFalse();
 
             mayLeave.complete(null);
             assertThat(first.get()).isTrue();
-            assertThat(blocked.awaitTurn()).isTrue();
+            assertThat(blocked.awaitAdmission()).isTrue();
         }
     }
 
     @Test
     public void a_backlog_delays_a_handshake_but_not_for_ever() throws InterruptedException {
         AtomicInteger backlog = new AtomicInteger(131);
-        assertThat(new HandshakeQueue(backlog::decrementAndGet).awaitTurn()).isTrue();
+        assertThat(new HandshakeQueue(backlog::decrementAndGet).awaitAdmission())
+                .isTrue();
         assertThat(backlog).hasValue(128);
 
-        assertThat(new HandshakeQueue(() -> Integer.MAX_VALUE).awaitTurn()).isTrue();
+        assertThat(new HandshakeQueue(() -> Integer.MAX_VALUE).awaitAdmission()).isTrue();
     }
 }

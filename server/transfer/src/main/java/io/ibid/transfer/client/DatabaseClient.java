@@ -17,10 +17,10 @@ public interface DatabaseClient {
      * @throws io.ibid.transfer.message.CommandFailure if a server rejects the request or cannot be reached
      * @throws io.ibid.core.error.IbidException if the statement fails
      */
-    Answer execute(String statement, Value.Struct arguments, Cancellation cancellation);
+    StatementResult execute(String statement, Value.Struct arguments, Cancellation cancellation);
 
     /** Runs one statement that cannot be cancelled. */
-    default Answer execute(String statement, Value.Struct arguments) {
+    default StatementResult execute(String statement, Value.Struct arguments) {
         return execute(statement, arguments, new Cancellation());
     }
 
@@ -42,7 +42,7 @@ public interface DatabaseClient {
     HeldContent addAttachment(InputStream content);
 
     /** Returns why the database would reject an attachment of this length, or null if it would accept it. */
-    default @Nullable String attachmentRefusal(long length) {
+    default @Nullable String attachmentRejection(long length) {
         return null;
     }
 

@@ -18,9 +18,9 @@ public class LocalDatabaseClient implements DatabaseClient {
     }
 
     @Override
-    public Answer execute(String statement, Value.Struct arguments, Cancellation cancellation) {
+    public StatementResult execute(String statement, Value.Struct arguments, Cancellation cancellation) {
         ExecuteOptions options = new ExecuteOptions(null, 0, cancellation::isRequested, Caller.SDK);
-        return new LocalAnswer(database.execute(statement, arguments, options));
+        return new LocalResult(database.execute(statement, arguments, options));
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class InputFile implements AutoCloseable {
         try (InputStream in = openBytes()) {
             start = in.readNBytes(IMPORT_SAMPLE_BYTES.intValue());
         }
-        refuseBinary(start);
+        rejectBinary(start);
         this.isSampleWhole = !IMPORT_SAMPLE_BYTES.isReachedBy(start.length);
         this.encoding = given == null ? Encodings.ofSample(start, isSampleWhole) : given;
         this.sample = new String(start, encoding).replaceFirst("^\uFEFF", "");
@@ -124,7 +124,7 @@ public final class InputFile implements AutoCloseable {
         }
     }
 
-    private void refuseBinary(byte[] start) {
+    private void rejectBinary(byte[] start) {
         if (name.isSpreadsheet()) {
             throw CommandFailure.failure(name + " is a spreadsheet; " + SAVE_AS_CSV);
         }

@@ -55,7 +55,7 @@ final class ExtendedJson {
                     new Value.Binary(Base64.getDecoder().decode(base64));
                 default -> null;
             };
-        } catch (IllegalArgumentException notWhatItsNameSays) {
+        } catch (IllegalArgumentException malformed) {
             return null;
         }
     }

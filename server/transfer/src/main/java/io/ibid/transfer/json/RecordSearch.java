@@ -167,8 +167,8 @@ final class RecordSearch {
         String name = path.steps().getLast();
         JsonToken first = tokens.next();
         boolean isEmptyResult = first == JsonToken.END_ARRAY && (name.equals("items") || RECORD_LISTS.contains(name));
-        boolean hasRoom = !IMPORT_SURVEYED_MEMBERS.isReachedBy(lists.size());
-        if (hasRoom && (first == JsonToken.START_OBJECT || isEmptyResult)) {
+        boolean isBelowLimit = !IMPORT_SURVEYED_MEMBERS.isReachedBy(lists.size());
+        if (isBelowLimit && (first == JsonToken.START_OBJECT || isEmptyResult)) {
             lists.add(new RecordList(path, isEmptyResult ? Set.of() : surveyObject(null)));
         }
         boolean isTopLevel = path.steps().size() == 1;

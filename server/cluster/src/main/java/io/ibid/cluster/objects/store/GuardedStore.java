@@ -109,7 +109,7 @@ public final class GuardedStore implements AutoCloseable {
         }
     }
 
-    private void answered() {
+    private void onResponse() {
         if (outage.getAndSet(null) != null) {
             LOG.info("The object store {} responds again", location());
         }
@@ -188,7 +188,7 @@ public final class GuardedStore implements AutoCloseable {
             try {
                 threads.execute(task);
                 T result = await(operation, task, startMs + limitMs);
-                answered();
+                onResponse();
                 return result;
             } catch (TimeoutException e) {
                 OBJECT_REQUEST_MS.expired();
@@ -198,9 +198,9 @@ public final class GuardedStore implements AutoCloseable {
                 if (e.getCause() instanceof TransientFailure failure) {
                     throw failed(failure, startMs);
                 }
-                answered();
-                throw e.getCause() instanceof IbidException refusal
-                        ? refusal
+                onResponse();
+                throw e.getCause() instanceof IbidException rejection
+                        ? rejection
                         : new IbidException(ErrorCode.STORE_BACKEND, describe(operation, "" + e.getCause()), e);
             } catch (RejectedExecutionException | CancellationException e) {
                 throw interrupted(operation);

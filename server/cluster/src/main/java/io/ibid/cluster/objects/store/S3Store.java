@@ -140,7 +140,7 @@ public final class S3Store implements ObjectStore {
         });
         XmlElement page = xml(requireOk("list", prefix, response));
         if (page == null || !page.name().equals("ListBucketResult")) {
-            throw refusal("list", prefix, "the response is not from an S3 server");
+            throw rejection("list", prefix, "the response is not from an S3 server");
         }
         return page;
     }
@@ -191,7 +191,7 @@ public final class S3Store implements ObjectStore {
         if (response.isOk()) {
             return response;
         }
-        throw refusal(operation, key, reason(response));
+        throw rejection(operation, key, reason(response));
     }
 
     private static String errorCode(Response response) {
@@ -221,7 +221,7 @@ public final class S3Store implements ObjectStore {
                 .orElse("");
     }
 
-    private IbidException refusal(String operation, String key, String reason) {
+    private IbidException rejection(String operation, String key, String reason) {
         return new IbidException(ErrorCode.STORE_BACKEND, describe(operation, key, reason));
     }
 

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
  * <li>After a long write that others have waited for, the credential pauses for three times as long.
  * </ul>
  */
-final class WriteTurns {
+final class WriteScheduler {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SHORT_WRITE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int PAUSE_FACTOR = 3;
@@ -53,7 +53,7 @@ final class WriteTurns {
      *
      * @param isContended whether a write is waiting for the lock
      */
-    WriteTurns(BooleanSupplier isContended) {
+    WriteScheduler(BooleanSupplier isContended) {
         this.isContended = isContended;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a statement that runs in this process. */
-public record LocalAnswer(Execution execution) implements Answer {
+public record LocalResult(Execution execution) implements StatementResult {
     @Override
     public boolean isMutation() {
         return execution.kind().isMutation();

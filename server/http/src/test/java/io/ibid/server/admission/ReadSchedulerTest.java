@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-final class ProcessorTurnsTest {
+final class ReadSchedulerTest {
     private static final Client A = new Client("a", "k", Client.Kind.UNRESTRICTED);
     private static final Client B = new Client("b", "k", Client.Kind.UNRESTRICTED);
 
@@ -25,7 +25,7 @@ final class ProcessorTurnsTest {
 
     @Test
     void a_long_read_waits_for_a_processor_and_takes_that_of_a_blocked_one() {
-        ProcessorTurns processors = new ProcessorTurns(1);
+        ReadScheduler processors = new ReadScheduler(1);
         try (Tuning.Scope scope = slices(0);
                 Turn blocked = processors.beginRead(A);
                 Turn next = processors.beginRead(B)) {

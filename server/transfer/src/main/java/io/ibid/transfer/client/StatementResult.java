@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a statement. Rows may be computed on demand, so reading them can still fail. */
-public interface Answer extends AutoCloseable {
+public interface StatementResult extends AutoCloseable {
 
     /** Returns whether the statement is a mutation, even one that changed nothing. */
     boolean isMutation();

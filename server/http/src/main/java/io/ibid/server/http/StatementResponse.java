@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a statement: its encoded rows and its summary. */
-public record StatementAnswer(Summary summary, @Nullable Spool rows) implements Answer {
+public record StatementResponse(Summary summary, @Nullable Spool rows) implements ApiResponse {
     public static final HeaderName TRANSACTION_ID = HeaderNames.create("X-DITTO-TXN-ID");
 
     @Override

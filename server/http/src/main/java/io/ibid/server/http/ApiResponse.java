@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a request: a head, rows and a tail, which are sent in that order. Its owner closes it. */
-public interface Answer extends AutoCloseable {
+public interface ApiResponse extends AutoCloseable {
 
     /** Returns the response to a statement that failed, or was not run. */
-    static Answer failed(QueryType type, Failure failure) {
-        return new StatementAnswer(Summary.failed(type, failure), null);
+    static ApiResponse failed(QueryType type, Failure failure) {
+        return new StatementResponse(Summary.failed(type, failure), null);
     }
 
     /** Returns the HTTP status. */

@@ -1,16 +1,16 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.value.Value;
-import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A result that is read from the connection row by row. */
-final class HttpAnswer implements Answer {
+final class HttpResult implements StatementResult {
     private final Envelope envelope;
 
-    HttpAnswer(Envelope envelope) {
+    HttpResult(Envelope envelope) {
         this.envelope = envelope;
     }
 

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
  * The thread that opens the database when a term begins, closes it when the term ends, and calls the listener. It is
  * not the thread that reads the log, because opening and closing wait for the log.
  */
-final class Tenure {
-    private static final Logger LOG = Logs.of(Tenure.class);
+final class LeaderTerm {
+    private static final Logger LOG = Logs.of(LeaderTerm.class);
 
     private final DatabaseOptions options;
     private final Monitor monitor;
@@ -51,7 +51,7 @@ final class Tenure {
      *
      * @param fail stops the replica permanently
      */
-    Tenure(
+    LeaderTerm(
             DatabaseOptions options,
             Monitor monitor,
             ReplicaObjects objects,

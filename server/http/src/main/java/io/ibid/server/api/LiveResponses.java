@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.Execution;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.ParsedBody;
@@ -29,26 +29,26 @@ import org.jspecify.annotations.Nullable;
  * observer delivers no further result before {@link #requestNext}, so a slow client holds one spooled response and then
  * gets the newest result.
  */
-final class LiveAnswers implements AutoCloseable {
+final class LiveResponses implements AutoCloseable {
     private static final long CHECK_EVERY_MS = 100;
 
     private final OpenDatabase database;
     private final StatementRunner runner;
     /** Holds at most one result, or one failure. An empty element only wakes a {@link #poll}. */
-    private final BlockingQueue<Optional<Answer>> ready = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Optional<ApiResponse>> ready = new LinkedBlockingQueue<>();
 
     private @Nullable ParsedBody requestBody;
     private @Nullable Observer observer;
     private volatile Runnable next = () -> {};
     private volatile boolean closed;
 
-    LiveAnswers(OpenDatabase database, StatementRunner runner) {
+    LiveResponses(OpenDatabase database, StatementRunner runner) {
         this.database = database;
         this.runner = runner;
     }
 
     /** Starts the observer, and returns its first response or the failure. Runs on a thread of the pool. */
-    Answer start(byte[] body, Job job) {
+    ApiResponse start(byte[] body, Job job) {
         ExecuteRequest request = null;
         try {
             if (HTTP_OBSERVE_BODY_BYTES.isExceededBy(body.length)) {
@@ -57,7 +57,7 @@ final class LiveAnswers implements AutoCloseable {
                                 "http/body-too-large",
                                 "the body of a live query exceeds the limit of "
                                         + Failure.size(HTTP_OBSERVE_BODY_BYTES.value()))
-                        .refusal();
+                        .rejection();
             }
             request = ExecuteRequest.of(adopt(job.parse(body)));
             adopt(database.observe(
@@ -69,7 +69,7 @@ final class LiveAnswers implements AutoCloseable {
         } catch (Throwable e) { // the pool thread lives on
             QueryType type =
                     request == null ? QueryType.UNKNOWN : job.database().typeOf(request.statement());
-            return Answer.failed(type, Failure.of(e, job.deadline()));
+            return ApiResponse.failed(type, Failure.of(e, job.deadline()));
         }
     }
 
@@ -78,9 +78,9 @@ final class LiveAnswers implements AutoCloseable {
         return job.until(Deadline.ofRequest(job.limits()), () -> closed);
     }
 
-    private Answer awaitFirst(Job job) throws InterruptedException {
+    private ApiResponse awaitFirst(Job job) throws InterruptedException {
         while (true) {
-            Answer first = poll(CHECK_EVERY_MS);
+            ApiResponse first = poll(CHECK_EVERY_MS);
             if (first != null) {
                 return first;
             }
@@ -104,11 +104,11 @@ final class LiveAnswers implements AutoCloseable {
         }
     }
 
-    private synchronized void offer(Answer answer) {
+    private synchronized void offer(ApiResponse response) {
         if (closed) {
-            answer.close();
+            response.close();
         } else {
-            ready.add(Optional.of(answer));
+            ready.add(Optional.of(response));
         }
     }
 
@@ -116,15 +116,15 @@ final class LiveAnswers implements AutoCloseable {
     private synchronized void fail(Throwable cause) {
         if (!closed) {
             closed = true;
-            ready.add(Optional.of(Answer.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest()))));
+            ready.add(Optional.of(ApiResponse.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest()))));
         }
     }
 
     /** Returns the next response, which the caller closes, or null after the timeout. */
     @Nullable
-    Answer poll(long timeoutMs) throws InterruptedException {
-        Optional<Answer> answer = ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
-        return answer == null ? null : answer.orElse(null);
+    ApiResponse poll(long timeoutMs) throws InterruptedException {
+        Optional<ApiResponse> response = ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
+        return response == null ? null : response.orElse(null);
     }
 
     /** Makes the current or the next {@link #poll} return immediately. */
@@ -148,8 +148,8 @@ final class LiveAnswers implements AutoCloseable {
         if (requestBody != null) {
             requestBody.close();
         }
-        for (Optional<Answer> unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
-            unsent.ifPresent(Answer::close);
+        for (Optional<ApiResponse> unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
+            unsent.ifPresent(ApiResponse::close);
         }
     }
 
@@ -168,21 +168,21 @@ final class LiveAnswers implements AutoCloseable {
          */
         @Override
         public void changed(Execution result, Runnable delivered) {
-            Answer answer = null;
+            ApiResponse response = null;
             try {
-                answer = runner.answer(ServedOpenDatabase.outcome(result), renewed(job));
-                byte[] digest = digest(answer);
+                response = runner.response(ServedOpenDatabase.outcome(result), renewed(job));
+                byte[] digest = digest(response);
                 if (Arrays.equals(digest, lastDigest)) {
-                    answer.close();
+                    response.close();
                     delivered.run();
                 } else {
                     lastDigest = digest;
                     next = delivered;
-                    offer(answer);
+                    offer(response);
                 }
             } catch (IOException | RuntimeException | Error e) { // ends the stream, which would otherwise miss a result
-                if (answer != null) {
-                    answer.close();
+                if (response != null) {
+                    response.close();
                 }
                 fail(e);
             }
@@ -193,9 +193,9 @@ final class LiveAnswers implements AutoCloseable {
             fail(failure);
         }
 
-        private static byte[] digest(Answer answer) throws IOException {
+        private static byte[] digest(ApiResponse response) throws IOException {
             MessageDigest digest = Sha256.digest();
-            Objects.requireNonNull(answer.rows())
+            Objects.requireNonNull(response.rows())
                     .sendTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             return digest.digest();
         }

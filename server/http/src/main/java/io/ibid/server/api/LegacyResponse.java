@@ -1,11 +1,11 @@
 package io.ibid.server.api;
 
 import io.ibid.core.value.Value;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Spool;
-import io.ibid.server.http.StatementAnswer;
+import io.ibid.server.http.StatementResponse;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members all members except the list
  */
-record LegacyAnswer(
+record LegacyResponse(
         int status,
         Map<String, String> headers,
         Value.Struct members,
-        @Nullable Listed list) implements Answer {
+        @Nullable Listed list) implements ApiResponse {
 
     record Listed(String name, int count, Spool rows) {}
 
-    static LegacyAnswer of(long commitId, Value.Struct members, @Nullable Listed list) {
-        return new LegacyAnswer(
-                200, Map.of(StatementAnswer.TRANSACTION_ID.defaultCase(), Long.toString(commitId)), members, list);
+    static LegacyResponse of(long commitId, Value.Struct members, @Nullable Listed list) {
+        return new LegacyResponse(
+                200, Map.of(StatementResponse.TRANSACTION_ID.defaultCase(), Long.toString(commitId)), members, list);
     }
 
-    static LegacyAnswer failed(Failure failure) {
+    static LegacyResponse failed(Failure failure) {
         Value.Struct message = Value.Struct.builder()
                 .put("message", Value.of(failure.description()))
                 .build();
-        return new LegacyAnswer(failure.status(), failure.headers(), message, null);
+        return new LegacyResponse(failure.status(), failure.headers(), message, null);
     }
 
     @Override

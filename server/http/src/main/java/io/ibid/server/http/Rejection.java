@@ -6,12 +6,12 @@ import io.helidon.http.RequestException;
 import io.helidon.http.Status;
 
 /** Ends a request with a {@link Failure}. This is normal control flow, so the exception has no stack trace. */
-public final class Refusal extends RuntimeException {
+public final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient Failure failure;
 
-    public Refusal(Failure failure) {
+    public Rejection(Failure failure) {
         super(failure.description(), null, false, false);
         this.failure = failure;
     }
@@ -22,11 +22,11 @@ public final class Refusal extends RuntimeException {
 
     /** Converts this exception to the form that the web server sends in place of a WebSocket upgrade. */
     public RequestException ofUpgrade() {
-        RequestException.Builder refused = RequestException.builder()
+        RequestException.Builder rejected = RequestException.builder()
                 .type(DirectHandler.EventType.OTHER)
                 .status(Status.create(failure.status()))
                 .message(failure.description());
-        failure.headers().forEach((name, value) -> refused.header(HeaderValues.create(name, value)));
-        return refused.build();
+        failure.headers().forEach((name, value) -> rejected.header(HeaderValues.create(name, value)));
+        return rejected.build();
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * processor, where it would wait for the rest of a slice. So while other credentials run short statements, a long read
  * also pauses briefly after each <em>burst</em>. Thread-safe.
  */
-final class ProcessorTurns {
+final class ReadScheduler {
     /** The server counts as contended for this long after statements of two different credentials. */
     private static final long CONTENTION_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -57,7 +57,7 @@ final class ProcessorTurns {
     private volatile @Nullable Activity lastShortStatement;
     private volatile long contendedUntilNs = System.nanoTime();
 
-    ProcessorTurns(int processors) {
+    ReadScheduler(int processors) {
         this.processors = processors;
         this.starts = new StartQueue(Math.max(1, processors - 1));
     }
@@ -161,7 +161,7 @@ final class ProcessorTurns {
                 LockSupport.parkNanos(this, BLOCKED_NS);
             }
             if (phase == Phase.WAITING) {
-                synchronized (ProcessorTurns.this) {
+                synchronized (ReadScheduler.this) {
                     dispatch();
                 }
                 return false;
@@ -179,7 +179,7 @@ final class ProcessorTurns {
         private void beginFirstSlice() {
             phase = Phase.FIRST_SLICE;
             if (isContended(sliceBeganNs)) {
-                synchronized (ProcessorTurns.this) {
+                synchronized (ReadScheduler.this) {
                     if (waiting.hasWaiter(client)) {
                         yieldProcessor();
                     }
@@ -211,7 +211,7 @@ final class ProcessorTurns {
 
         private void yieldProcessor() {
             onActivity(client);
-            synchronized (ProcessorTurns.this) {
+            synchronized (ReadScheduler.this) {
                 running.remove(this);
                 thread = Thread.currentThread();
                 phase = Phase.WAITING;
@@ -227,7 +227,7 @@ final class ProcessorTurns {
                 phase = Phase.ENDED;
                 return;
             }
-            synchronized (ProcessorTurns.this) {
+            synchronized (ReadScheduler.this) {
                 phase = Phase.ENDED;
                 running.remove(this);
                 waiting.remove(client, this);

@@ -7,7 +7,7 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.PeerResponse;
-import io.ibid.server.http.Answer;
+import io.ibid.server.http.ApiResponse;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Spool;
@@ -21,20 +21,21 @@ import org.jspecify.annotations.Nullable;
  * The devices' responses to a remote query, always as JSON: {@code
  * {"result":[{"peer":…,"items":[…],"warnings":[…],"totalWarningsCount":…,"elapsedMilliseconds":…,"error":{…}}],"error":{…}}}.
  */
-record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements Answer {
+record RemoteQueryResponse(
+        @Nullable Failure failure, @Nullable Spool rows) implements ApiResponse {
 
     /** Encodes the responses that have arrived. A response that cannot be decoded becomes that device's error. */
-    static RemoteAnswer of(List<PeerResponse> answers, Spool out, ParseBudget budget) {
+    static RemoteQueryResponse of(List<PeerResponse> responses, Spool out, ParseBudget budget) {
         String separator = "";
-        for (PeerResponse answer : answers) {
-            write(out, separator + "{\"peer\":" + Json.write(Value.of(answer.peerKey())) + ",\"items\":[");
-            Value.Struct.Builder rest = items(answer.response(), out, budget);
-            rest.put("elapsedMilliseconds", Value.of(answer.elapsedMs()));
+        for (PeerResponse response : responses) {
+            write(out, separator + "{\"peer\":" + Json.write(Value.of(response.peerKey())) + ",\"items\":[");
+            Value.Struct.Builder rest = items(response.response(), out, budget);
+            rest.put("elapsedMilliseconds", Value.of(response.elapsedMs()));
             write(out, "]," + Json.write(rest.build()).substring(1));
             separator = ",";
             budget.close();
         }
-        return new RemoteAnswer(null, out);
+        return new RemoteQueryResponse(null, out);
     }
 
     /** Writes one device's rows, and returns the remaining members of its result: the warnings and the error. */
