@@ -24,7 +24,7 @@ import org.objectweb.asm.tree.ClassNode;
  * {@code count#I} for a field.
  */
 final class Api {
-    /** What the SDK and its acceptance tests use of the JDK. */
+    /** The JDK modules that the SDK and its acceptance tests use. */
     private static final Set<String> MODULES = Set.of("java.base", "java.management", "jdk.management");
 
     private final String name;
@@ -39,7 +39,7 @@ final class Api {
     static Api android26() throws IOException {
         try (InputStream in = Api.class.getResourceAsStream("/gummy-bears-api-26.signature")) {
             Map<String, Clazz> classes = SignatureChecker.loadClasses(in);
-            // Android declares these two, and refuses them at run time.
+            // Android declares these two methods, but they throw at run time.
             Objects.requireNonNull(classes.get("java/nio/file/Files"))
                     .getSignatures()
                     .removeIf(method -> method.startsWith("getFileStore(") || method.startsWith("createLink("));
@@ -98,7 +98,7 @@ final class Api {
         return found != null && found.getSignatures().contains(member);
     }
 
-    /** Returns the type and all that it inherits from, as far as they are known. */
+    /** Returns the type and all its known supertypes. */
     Set<String> lineage(String type) {
         Set<String> lineage = new LinkedHashSet<>();
         collect(type, lineage);

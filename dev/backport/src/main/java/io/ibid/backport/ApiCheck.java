@@ -19,11 +19,11 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Finds what one class uses and a runtime lacks: in calls, method references, declarations, and members that our
- * classes inherit.
+ * Finds the APIs that a class uses and a runtime lacks: in calls, method references, declarations and inherited
+ * members.
  */
 final class ApiCheck {
-    /** We replace the first two. JDK 17 has the others, and Android's build tools replace them. */
+    /** This tool replaces the first two. JDK 17 has the others, and Android's build tools replace them. */
     private static final Set<String> DESUGARED = Set.of(
             PatternSwitches.BOOTSTRAPS,
             PatternSwitches.MATCH_EXCEPTION,
@@ -32,7 +32,7 @@ final class ApiCheck {
             "java/lang/invoke/LambdaMetafactory",
             "java/lang/invoke/StringConcatFactory");
 
-    /** The released API returns it. A class loads although the return type of one of its methods is missing. */
+    /** The released API returns this type. A class loads even if the return type of one of its methods is missing. */
     private static final String PUBLISHER = "Ljava/util/concurrent/Flow$Publisher;";
 
     private final Api api;

@@ -44,7 +44,7 @@ public final class Backport {
         }
     }
 
-    /** Returns the violations. If there are any it writes nothing, so that the next build fails too. */
+    /** Returns the violations. Writes nothing if there are any, so that the next build fails too. */
     static Set<String> run(boolean isForAndroid, Path folder, List<Path> used) throws IOException {
         Map<Path, ClassNode> pending = readPending(folder);
         Set<String> violations = new TreeSet<>();
@@ -114,7 +114,7 @@ public final class Backport {
         type.version = Opcodes.V17;
         ClassWriter writer = new ClassWriter(0);
         type.accept(writer);
-        // An interrupted build leaves no half class, which the compiler would take for up to date.
+        // An interrupted build must not leave a partial class file, which the compiler would consider up to date.
         Path partial = Files.write(file.resolveSibling("backport.partial"), writer.toByteArray());
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -30,9 +30,9 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Replaces what pattern matching needs of JDK 21. There a switch asks {@code SwitchBootstraps} for the number of the
- * first label that matches, starting at a given label because a guard may have failed. Here a generated method answers
- * with a chain of tests.
+ * Replaces the parts of pattern matching that need JDK 21. On JDK 21, a switch calls {@code SwitchBootstraps} for the
+ * number of the first matching label, starting at a given label because a guard may have failed. Here a generated
+ * method computes that number with a chain of tests.
  */
 final class PatternSwitches {
     static final String BOOTSTRAPS = "java/lang/runtime/SwitchBootstraps";
@@ -123,7 +123,7 @@ final class PatternSwitches {
         compareWithValue(code);
     }
 
-    /** The class file does not tell in which of the four boxes the value comes. */
+    /** Tests all four boxed types, because the class file does not record which one the value has. */
     private static void testNumber(MethodNode code, int number) {
         testBox(code, "Integer", number);
         testBox(code, "Character", (char) number);

@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The benchmarks as one command: which rows, how they are printed, where they are kept. */
+/** The command that selects benchmarks, runs them, and prints and saves their results. */
 public final class Bench {
 
-    /** Fewer rounds make no median. */
+    /** Fewer rounds give no meaningful median. */
     public static final int ROUNDS_MIN = Settings.ROUNDS_MIN;
 
-    /** Enough where ours runs in the measuring JVM, because {@link Rounds} then waits for its compilers. */
+    /** Enough if Ibid runs in the measuring JVM, because {@link Rounds} then waits for the JIT compilers. */
     private static final Duration SHORT_WARM_UP = Duration.ofSeconds(4);
 
     /** For rounds that start and load whole processes. */
@@ -39,15 +39,15 @@ public final class Bench {
     private Bench() {}
 
     /**
-     * What to run and how to print it.
+     * The benchmarks to run, and the form of the output.
      *
-     * @param names rows ({@code store/open}) or suites ({@code store}); empty: all
-     * @param json one JSON object a line instead of a table
-     * @param large the large sizes
-     * @param rounds measured rounds a row, at least 5
+     * @param names rows ({@code store/open}) or suites ({@code store}); empty for all
+     * @param json whether to print one JSON object per line instead of a table
+     * @param large whether to use the large sizes
+     * @param rounds the measured rounds of each row, at least 5
      * @param csv a file to which the measurements are appended, or null
-     * @param folder where the rows make their files: on the disk that is to be measured; null: the temporary directory
-     * @param page one of docs/performance*.md, to run its benchmarks in place of the named ones and write their figures
+     * @param folder a folder on the disk to measure, or null for the temporary directory
+     * @param page one of docs/performance*.md, to run its benchmarks instead of the named ones and write their figures
      *     into it; or null
      */
     public record Options(
@@ -68,7 +68,7 @@ public final class Bench {
         }
     }
 
-    /** All rows of this version, in the order in which they run. */
+    /** Returns all benchmarks, in the order in which they run. */
     public static List<Benchmark> all() {
         List<Benchmark> rows = new ArrayList<>(StoreBenchmarks.all());
         rows.addAll(SyncBenchmarks.all());
@@ -86,7 +86,7 @@ public final class Bench {
         return List.copyOf(rows);
     }
 
-    /** The rows that the names mean: a row itself, or all of a suite. */
+    /** Returns the benchmarks that the names select. A name is that of a row or of a whole suite. */
     public static List<Benchmark> named(List<String> names) {
         if (names.isEmpty()) {
             return all().stream().filter(Benchmark::runsByDefault).toList();
@@ -98,9 +98,9 @@ public final class Bench {
     }
 
     /**
-     * The run behind a page. It must take less than a quarter of an hour on two cores.
+     * Returns the steps that fill a page. They must take less than a quarter of an hour on two cores.
      *
-     * @param divisor of the large sizes, for tests
+     * @param divisor divides the large sizes, for tests
      */
     static List<Step> stepsOf(String page, int divisor) {
         if (page.contains("| `web/")) {
@@ -192,9 +192,9 @@ public final class Bench {
     }
 
     /**
-     * Runs and prints.
+     * Runs the benchmarks and prints their results.
      *
-     * @return 0; 1 when a row could not be measured; 2 when a name means no row, or the page has no tables
+     * @return 0; 1 if a row could not be measured; 2 if a name matches no row, or the page has no tables
      */
     public static int run(Options options, PrintWriter out, PrintWriter progress)
             throws IOException, InterruptedException {
@@ -220,8 +220,8 @@ public final class Bench {
     }
 
     /**
-     * A step that fails loses only its own rows. The page is written after each step, so an interrupted run keeps its
-     * rows too.
+     * Runs the steps. A step that fails loses only its own rows. The page is written after each step, so an interrupted
+     * run keeps its rows too.
      */
     static int run(List<Step> steps, Options options, PrintWriter out, PrintWriter progress)
             throws IOException, InterruptedException {
@@ -280,8 +280,8 @@ public final class Bench {
     }
 
     /**
-     * Where to measure. A temporary directory that is memory would make every fsync free; then it is the working
-     * directory.
+     * Returns the folder to measure in. Uses the working directory if the temporary directory is in memory, where
+     * fsyncs cost nothing.
      */
     private static Path place(Options options) throws IOException {
         Path chosen = options.folder();

@@ -3,22 +3,22 @@ package io.ibid.bench;
 import java.io.IOException;
 import java.util.List;
 
-/** One named row, or a few that share their work. */
+/** One named row of results, or a few rows that share their work. */
 public interface Benchmark {
 
-    /** {@code suite/row}. */
+    /** Returns the name, in the form {@code suite/row}. */
     String name();
 
-    /** False for a row that needs more than a JDK, and so runs only when it is named. */
+    /** Returns false for a row that needs more than a JDK, and so runs only when it is named. */
     default boolean runsByDefault() {
         return true;
     }
 
     /**
-     * Measures.
+     * Runs the benchmark.
      *
      * @return one line per reference, or several rows of one run
-     * @throws BenchmarkFailure when a side did not do what it claims, so that its figures mean nothing
+     * @throws BenchmarkFailure if a side did not do the work that it reports, so that its figures are invalid
      */
     List<Measurement> run(Settings settings) throws IOException, InterruptedException;
 }

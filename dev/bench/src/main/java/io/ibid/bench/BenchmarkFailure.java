@@ -1,9 +1,6 @@
 package io.ibid.bench;
 
-/**
- * A figure that means nothing: a side did not keep its durability, or did less work than the other. The message says
- * which and why.
- */
+/** Thrown when a measurement is invalid, because a side was not durable or did less work than the other. */
 public final class BenchmarkFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

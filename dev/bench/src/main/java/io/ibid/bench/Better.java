@@ -2,12 +2,12 @@ package io.ibid.bench;
 
 import java.util.Locale;
 
-/** Which way a value should move. */
+/** Whether lower or higher values are better. */
 public enum Better {
     HIGHER,
     LOWER;
 
-    /** Whether {@code value} is at least as good as {@code bound}. */
+    /** Returns whether {@code value} is at least as good as {@code bound}. */
     public boolean reaches(double value, double bound) {
         return this == HIGHER ? value >= bound : value <= bound;
     }

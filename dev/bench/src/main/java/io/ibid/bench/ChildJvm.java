@@ -82,7 +82,7 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** For a program that ends by itself. */
+    /** Waits for a program that ends by itself. */
     public void awaitExit() throws InterruptedException {
         process.waitFor();
     }
@@ -91,7 +91,7 @@ public final class ChildJvm implements AutoCloseable {
         return process.pid();
     }
 
-    /** Of all its threads, so far. */
+    /** Returns the processor time that all its threads have used so far. */
     public Duration processorTime() {
         return process.info()
                 .totalCpuDuration()

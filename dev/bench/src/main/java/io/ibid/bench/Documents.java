@@ -8,12 +8,12 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Documents of 20 fields and about 400 bytes of JSON: an order, with a random text id, texts, numbers, an array and a
- * nested object. The same seed gives the same documents. Confined to one thread.
+ * Generates orders of 20 fields and about 400 bytes of JSON, with a random string id, strings, numbers, an array and a
+ * nested object. The same seed generates the same documents. Confined to one thread.
  */
 public final class Documents {
 
-    /** Fields of every document, {@code _id} included. */
+    /** The number of fields of every document, including {@code _id}. */
     public static final int FIELDS = 20;
 
     private static final String[] WORDS = {
@@ -33,15 +33,15 @@ public final class Documents {
     }
 
     /**
-     * One document in the forms that the sides take.
+     * One document in the forms that the sides need.
      *
-     * @param id a random text, also in the field {@code _id}
+     * @param id a random string, which is also in the field {@code _id}
      * @param struct the whole document
      * @param json the whole document
      */
     public record Document(String id, Value.Struct struct, String json) {}
 
-    /** What is in a store before it is measured: always the same documents, in batches of at most 1,000. */
+    /** Fills a store before it is measured, always with the same documents, in batches of at most 1,000. */
     public static void load(int count, Consumer<List<Document>> insert) {
         Documents documents = new Documents(LOADED_SEED);
         for (int left = count; left > 0; left -= LOADED_BATCH) {
@@ -49,14 +49,14 @@ public final class Documents {
         }
     }
 
-    /** The ids of what {@link #load} loads. */
+    /** Returns the ids of the documents that {@link #load} inserts. */
     public static List<String> loadedIds(int count) {
         List<String> ids = new ArrayList<>(count);
         load(count, batch -> batch.forEach(document -> ids.add(document.id())));
         return ids;
     }
 
-    /** So many new documents. */
+    /** Returns the next {@code count} documents. */
     public List<Document> next(int count) {
         List<Document> documents = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

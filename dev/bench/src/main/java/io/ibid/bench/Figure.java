@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One figure that was taken several times, beside what no protocol could go below. */
+/** A figure that was measured several times, compared with its theoretical minimum. */
 public final class Figure {
     private Figure() {}
 
     /**
-     * The line of a row.
+     * Returns the line of a row.
      *
      * @param floor the reference's value, in the same unit
-     * @param bound what the value must reach; null: nothing
+     * @param bound the goal for the value, or null if there is none
      */
     public static Measurement of(
             String bench,

@@ -7,11 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders that are there for a while only. */
+/** Helpers for temporary folders. */
 public final class Folders {
     private Folders() {}
 
-    /** The size of all files below the folder. */
+    /** Returns the size of all files below the folder. */
     public static long bytes(Path folder) throws IOException {
         try (Stream<Path> walk = Files.walk(folder)) {
             return walk.filter(Files::isRegularFile)

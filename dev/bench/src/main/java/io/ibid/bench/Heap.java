@@ -6,10 +6,11 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * The bytes of all live objects, counted one by one: what a collector calls used includes the gaps that it leaves.
+ * The bytes of all live objects. They are counted one by one, because a collector's figure includes the gaps between
+ * them.
  *
- * @param threadBytes those of them that the JDK keeps for threads that wait on sockets: their stacks, whose size
- *     changes with what is compiled, and their tables of buffers
+ * @param threadBytes the part that the JDK keeps for threads that wait on sockets: their tables of buffers, and their
+ *     stacks, whose size depends on which code is compiled
  */
 public record Heap(long bytes, long threadBytes) {
     private static final List<String> OF_THREADS = List.of("jdk.internal.vm.StackChunk", "[Ljava.nio.ByteBuffer;");

@@ -6,16 +6,16 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of output: ours against one reference.
+ * One line of output, which compares Ibid with one reference.
  *
- * @param bench the row, {@code store/insert-100}
- * @param reference what it is compared with, {@code sqlite}
- * @param value ours: the median of the rounds, in {@code unit}
+ * @param bench the row, such as {@code store/insert-100}
+ * @param reference the system that Ibid is compared with, such as {@code sqlite}
+ * @param value Ibid's median of the rounds, in {@code unit}
  * @param referenceValue the reference's median, in {@code unit}
  * @param ratio the median of the rounds' {@code value / referenceValue}
  * @param ratioMin the least ratio of a round
  * @param ratioMax the greatest ratio of a round
- * @param goal what the ratio must reach, or the value when {@code goalIsBound}; null: no goal
+ * @param goal the goal for the ratio, or for the value if {@code goalIsBound}; null if there is none
  * @param goalIsBound whether the goal is a bound in the row's unit
  */
 public record Measurement(
@@ -32,20 +32,20 @@ public record Measurement(
         boolean goalIsBound)
         implements Serializable {
 
-    /** The same with a goal in the row's unit. */
+    /** Returns a copy with a goal in the row's unit. */
     Measurement withBound(double bound) {
         return new Measurement(
                 bench, reference, value, referenceValue, unit, better, ratio, ratioMin, ratioMax, bound, true);
     }
 
-    /** Whether the goal is reached; null without a goal. */
+    /** Returns whether the goal is reached, or null if there is no goal. */
     public @Nullable Boolean met() {
         return goal == null ? null : better.reaches(goalIsBound ? value : ratio, goal);
     }
 
-    /** One JSON object, as scripts read it. */
+    /** Returns the measurement as one JSON object, for scripts. */
     public String json() {
-        // Field by field, because the order of the fields is part of the contract with readers' eyes.
+        // Written field by field, to keep the fields in a readable order.
         return "{\"bench\":" + text(bench)
                 + ",\"reference\":" + text(reference)
                 + ",\"value\":" + number(value)
@@ -62,7 +62,7 @@ public record Measurement(
         return Json.write(Value.of(text));
     }
 
-    /** Four significant digits: more would only be noise. */
+    /** Formats a value with four significant digits, since more would be noise. */
     static String number(double value) {
         if (!Double.isFinite(value)) {
             return "null";

@@ -79,7 +79,7 @@ final class Page {
         return cells.stream().collect(Collectors.joining(" | ", "| ", " |"));
     }
 
-    /** Of a row's references, a column shows the first unless it names one. */
+    /** Returns the text of a cell. A column shows the row's first reference unless it names another. */
     private static Optional<String> cell(String column, String name, List<Measurement> lines) {
         String encrypted = StoreVariant.ENCRYPTED.name(name);
         return switch (column) {
@@ -127,7 +127,7 @@ final class Page {
         return "; misses its goal of " + (one.goalIsBound() ? "" : "a ratio of ") + number(goal);
     }
 
-    /** Three significant digits. */
+    /** Formats a value with three significant digits. */
     private static String number(double value) {
         if (!Double.isFinite(value)) {
             return NOT_MEASURED;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints measurements for people: a table whose columns are as wide as their contents. */
+/** Prints measurements as a table whose columns are as wide as their contents. */
 final class Report {
 
     private static final List<String> HEAD =
@@ -13,7 +13,7 @@ final class Report {
 
     private Report() {}
 
-    /** One measurement for the impatient, while others are still taken. */
+    /** Formats one measurement as a progress line. */
     static String line(Measurement measurement) {
         return String.join(" ", cells(measurement)).replaceAll(" +", " ");
     }

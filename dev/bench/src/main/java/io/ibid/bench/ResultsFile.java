@@ -10,7 +10,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The measurements of releases, one line each, so that a later one can be compared with an earlier one. */
+/** A CSV file with one line per measurement, for comparing releases. */
 final class ResultsFile {
 
     private static final String HEAD =

@@ -10,29 +10,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of all sides, round by round. Sides take turns within a round, and the one that begins rotates, so that
- * what the machine does meanwhile hits all of them alike; a ratio is formed within its round.
+ * The values of all sides, round by round. The sides alternate within a round, and the first side rotates, so that
+ * other load on the machine affects all of them equally. A ratio is computed within its round.
  */
 public final class Rounds {
 
-    /** One side of a comparison: does one slice's work and returns a value in the row's unit. */
+    /** One side of a comparison, which does the work of one slice and returns a value in the row's unit. */
     @FunctionalInterface
     public interface Side {
-        /** @param slice counted from 0 over the whole run; the same work for every side */
+        /** @param slice counted from 0 over the whole run; every side does the same work for the same slice */
         double measure(int slice) throws IOException, InterruptedException;
     }
 
     /**
-     * The warm-up takes so many rounds at least, and continues until the compilers have had their time or it took the
-     * most rounds.
+     * The minimum number of warm-up rounds. The warm-up continues until its time or its maximum of rounds is reached.
      */
     private static final int WARM_UP_ROUNDS = 2;
 
     private static final int WARM_UP_ROUNDS_MAX = 60;
 
     /**
-     * Then ours continues alone until Java's compilers rest, for the others came compiled: the slower the disk, the
-     * fewer commits of ours are in those rounds. At rest they work for less than this part of a stretch of time.
+     * After the warm-up, Ibid continues alone until the JIT compilers are idle, because the references are native code,
+     * and a slow disk allows only few commits in the warm-up. The compilers count as idle if they work for less than
+     * this share of the time.
      */
     private static final double COMPILING_SHARE_MAX = 0.1;
 
@@ -46,18 +46,18 @@ public final class Rounds {
     }
 
     /**
-     * Lets the sides take turns, ours first in the list, after a warm-up that does not count.
+     * Measures the sides alternately, after a warm-up that does not count. Ibid is the first side in the list.
      *
-     * @param slices how often each side has its turn within a round, a short one each time: a disk or a machine that is
-     *     slow for a second must not hit one side only. The round's value is the mean: of rates the harmonic one, since
-     *     the slices are equal work
+     * @param slices how many short runs each side has within a round, so that a disk or a machine that is slow for a
+     *     second does not affect only one side. The round's value is their mean, which is the harmonic mean for rates,
+     *     since the slices are equal work
      */
     public static Rounds take(Settings settings, int slices, Better better, List<Side> sides)
             throws IOException, InterruptedException {
         return take(settings.rounds(), slices, better, sides, settings.warmUp().toNanos());
     }
 
-    /** As {@link #take}, where the first sides are ours on each of the {@link Settings#stores}. */
+    /** Like {@link #take}, where the first sides are Ibid on each of the {@link Settings#stores}. */
     public static Rounds takeOnStores(Settings settings, int slices, Better better, List<Side> sides)
             throws IOException, InterruptedException {
         return take(
@@ -69,7 +69,7 @@ public final class Rounds {
                 settings.warmUp().toNanos());
     }
 
-    /** Values that were measured elsewhere, equally many for each side. */
+    /** Wraps values that were measured elsewhere, equally many for each side. */
     public static Rounds of(Collection<List<Double>> valuesBySide) {
         return new Rounds(valuesBySide.stream()
                 .map(values -> values.stream().mapToDouble(value -> value).toArray())
@@ -144,7 +144,7 @@ public final class Rounds {
         return values;
     }
 
-    /** Of several references, the one with the best median. */
+    /** Returns the side with the best median among the given ones. */
     public int best(Better better, int... sides) {
         int best = sides[0];
         for (int side : sides) {
@@ -159,24 +159,24 @@ public final class Rounds {
         return median(valuesBySide[side]);
     }
 
-    /** The same rounds with another side in the place of ours, for a second row of one run. */
+    /** Returns the same rounds with another side in Ibid's place, for a second row of one run. */
     public Rounds from(int side) {
         double[][] others = valuesBySide.clone();
         others[0] = valuesBySide[side];
         return new Rounds(others);
     }
 
-    /** Two of the sides, as side 0 and side 1. */
+    /** Returns two of the sides, as side 0 and side 1. */
     Rounds pair(int ours, int reference) {
         return new Rounds(new double[][] {valuesBySide[ours], valuesBySide[reference]});
     }
 
-    /** As {@link #compare}, with a goal in the row's unit instead of one for the ratio. */
+    /** Like {@link #compare}, with a goal in the row's unit instead of one for the ratio. */
     public Measurement bounded(String bench, String reference, int side, String unit, Better better, double bound) {
         return compare(bench, reference, side, unit, better, null).withBound(bound);
     }
 
-    /** The line that compares side 0 with another one. */
+    /** Returns the line that compares side 0 with another side. */
     public Measurement compare(
             String bench, String reference, int side, String unit, Better better, @Nullable Double goal) {
         double[] ratios = new double[valuesBySide[0].length];
@@ -199,7 +199,7 @@ public final class Rounds {
                 false);
     }
 
-    /** The median; of an even number of values the mean of the two in the middle. */
+    /** Returns the median, which for an even number of values is the mean of the two in the middle. */
     public static double median(double[] values) {
         double[] sorted = values.clone();
         Arrays.sort(sorted);
@@ -207,7 +207,7 @@ public final class Rounds {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** The median of a list of nanoseconds, in microseconds. */
+    /** Returns the median of a list of nanoseconds, in microseconds. */
     public static double medianMicros(List<Long> nanos) {
         List<Long> sorted = new ArrayList<>(nanos);
         sorted.sort(null);

@@ -22,9 +22,9 @@ public final class Samples {
     }
 
     /**
-     * The baseline's median, and each further store beside it.
+     * Returns lines for the baseline's median, and for each other store compared with it.
      *
-     * @param goal for the ratio of the store with a key
+     * @param goal the goal for the ratio of the encrypted store
      */
     public List<Measurement> lines(@Nullable Double goal) {
         List<Measurement> lines = new ArrayList<>();
@@ -34,7 +34,7 @@ public final class Samples {
         return lines;
     }
 
-    /** As {@link #lines}, with a goal in the row's unit for every store. */
+    /** Like {@link #lines}, with a goal in the row's unit for every store. */
     public List<Measurement> bounded(double bound) {
         return lines(null).stream().map(line -> line.withBound(bound)).toList();
     }

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What holds for all rows of a run.
+ * The settings that all rows of a run share.
  *
- * @param rounds measured rounds of each side, after the warm-up
- * @param warmUp how long all sides take turns before ours continues until Java's compilers rest; zero where speed does
- *     not matter
- * @param large whether the large sizes are taken
- * @param folder an empty directory for the run's files, on the disk that is to be measured
- * @param stores for the rows that compare them
+ * @param rounds the measured rounds of each side, after the warm-up
+ * @param warmUp how long all sides alternate before Ibid continues alone until the JIT compilers are idle; zero if
+ *     speed does not matter
+ * @param large whether to use the large sizes
+ * @param folder an empty directory for the run's files, on the disk to measure
+ * @param stores the stores for the rows that compare stores
  */
 public record Settings(int rounds, Duration warmUp, boolean large, Path folder, List<StoreVariant> stores) {
 
@@ -20,7 +20,7 @@ public record Settings(int rounds, Duration warmUp, boolean large, Path folder, 
     static final int ROUNDS_MIN = 5;
     static final Duration WARM_UP = Duration.ofSeconds(8);
 
-    /** One round of the normal sizes on RocksDB, without a warm-up. */
+    /** Returns settings for one round of the normal sizes on RocksDB, without a warm-up. */
     public static Settings trial(Path folder) {
         return new Settings(1, Duration.ZERO, false, folder, List.of(StoreVariant.ROCKSDB));
     }
@@ -33,7 +33,7 @@ public record Settings(int rounds, Duration warmUp, boolean large, Path folder, 
         return !warmUp.isZero();
     }
 
-    /** {@code normal}, or {@code large} with the large sizes. */
+    /** Returns {@code large} if the run uses the large sizes, otherwise {@code normal}. */
     public int size(int normal, int large) {
         return this.large ? large : normal;
     }

@@ -20,7 +20,7 @@ public enum StoreVariant {
     /** The name of the baseline as a reference. The reference {@code rocksdb} is RocksDB without Ibid. */
     public static final String BASELINE = "ibid-rocksdb";
 
-    /** The share of the baseline's speed that the sorted files with a key should reach. */
+    /** The share of the baseline's speed that the encrypted sorted files should reach. */
     public static final double SPEED_GOAL = 0.8;
 
     private static final int KEY_BYTES = 32;
@@ -33,7 +33,7 @@ public enum StoreVariant {
         this.suffix = suffix;
     }
 
-    /** The name of this store's row, or of its folder. */
+    /** Returns the name of this store's row or folder. */
     public String name(String base) {
         return base + suffix;
     }
@@ -53,10 +53,10 @@ public enum StoreVariant {
     }
 
     /**
-     * One line for each store beside the baseline.
+     * Returns one line for each store other than the baseline.
      *
-     * @param rounds its first sides are the stores
-     * @param goal for the ratio of the store with a key
+     * @param rounds the rounds, whose first sides are the stores
+     * @param goal the goal for the ratio of the encrypted store
      */
     public static List<Measurement> compare(
             List<StoreVariant> stores, Rounds rounds, String row, String unit, Better better, @Nullable Double goal) {

@@ -39,7 +39,7 @@ public final class Broker extends ChildProcess {
         this.jars = jars;
     }
 
-    /** {@code HOST:PORT} for clients. */
+    /** Returns the {@code HOST:PORT} for clients. */
     public String address() {
         return host + ":" + port();
     }
@@ -94,7 +94,7 @@ public final class Broker extends ChildProcess {
                 IntStream.rangeClosed(1, layout.brokers())
                         .mapToObj(voter -> voter + "@" + controller(voter))
                         .collect(Collectors.joining(",")));
-        // Nobody can take over from a lone broker, so a short session would only fence it on a busy machine.
+        // No broker can take over from a lone one, so a short session would only fence it on a busy machine.
         settings.put("broker.session.timeout.ms", layout.brokers() == 1 ? "9000" : "3000");
         Stream.of("default", "offsets.topic", "transaction.state.log", "share.coordinator.state.topic")
                 .forEach(topics -> settings.put(topics + ".replication.factor", replicas));

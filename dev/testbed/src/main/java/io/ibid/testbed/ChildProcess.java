@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public abstract class ChildProcess {
-    /** Only a standstill takes this long, even on a busy machine. */
+    /** Only a hung process takes this long, even on a busy machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -33,13 +33,13 @@ public abstract class ChildProcess {
     /** Prepares a start and returns its command, whose main class is {@link Tethered}. */
     abstract List<String> prepare() throws IOException;
 
-    /** True once the process that was started last serves. */
+    /** Returns whether the most recently started process serves requests. */
     abstract boolean isReady();
 
     /** Is called with each new process. */
     void launched(long pid) throws IOException {}
 
-    /** The file with the output of all its starts. */
+    /** Returns the file with the output of all its starts. */
     public Path log() {
         return log;
     }
@@ -48,7 +48,7 @@ public abstract class ChildProcess {
         return process().pid();
     }
 
-    /** True also while it is paused. */
+    /** Returns whether the process exists, even if it is paused. */
     public boolean isAlive() {
         Process current = process;
         return current != null && current.isAlive();
@@ -185,7 +185,7 @@ public abstract class ChildProcess {
         return name;
     }
 
-    /** The start of a command that runs the Java of this JVM. The caller appends to it. */
+    /** Returns the start of a command that runs the Java of this JVM. The caller appends to it. */
     static List<String> java(String... options) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

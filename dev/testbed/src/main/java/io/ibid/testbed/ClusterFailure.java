@@ -1,6 +1,9 @@
 package io.ibid.testbed;
 
-/** A local process could not be started, or did not behave as promised. The message is a sentence for the user. */
+/**
+ * Thrown when a local process could not be started, or did not behave as expected. The message is a sentence for the
+ * user.
+ */
 public final class ClusterFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -50,7 +50,7 @@ public record ClusterView(Value.Struct json) {
         return rows;
     }
 
-    /** Whether each database has one leader, and followers on the rest of so many servers. */
+    /** Returns whether each database has one leader, and a follower on each of the other servers. */
     boolean isHealthy(int servers) {
         Collection<List<Row>> databases = byDatabase();
         return !databases.isEmpty()

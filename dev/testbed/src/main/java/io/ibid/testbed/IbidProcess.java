@@ -85,7 +85,7 @@ public final class IbidProcess extends ChildProcess {
         return "http://" + host + ":" + port;
     }
 
-    /** The folder of {@code --data}. */
+    /** Returns the folder of {@code --data}. */
     public Path data() {
         return data;
     }

@@ -49,7 +49,7 @@ public final class Increments {
         return reply;
     }
 
-    /** The number of increments that had this outcome so far. */
+    /** Returns the number of increments that had this outcome so far. */
     public long count(Outcome outcome) {
         return outcomes.values().stream().filter(outcome::equals).count();
     }

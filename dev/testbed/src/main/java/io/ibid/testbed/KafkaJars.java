@@ -22,7 +22,7 @@ public record KafkaJars(String classPath) {
     private static final String WITHOUT_MAVEN =
             "unpack a release of Apache Kafka 4 from kafka.apache.org, and set IBID_KAFKA_HOME to its folder";
 
-    /** Finds the jars silently. */
+    /** Finds the jars without printing a notice. */
     public static KafkaJars find() {
         return find(notice -> {});
     }
@@ -31,7 +31,7 @@ public record KafkaJars(String classPath) {
      * Returns the jars of the release in {@code IBID_KAFKA_HOME}, or else those in Maven's repository, which Maven
      * fetches on first use.
      *
-     * @param notices is told before a download
+     * @param notices is called before a download
      */
     public static synchronized KafkaJars find(Consumer<String> notices) {
         String home = System.getenv("IBID_KAFKA_HOME");
@@ -58,7 +58,7 @@ public record KafkaJars(String classPath) {
         }
     }
 
-    /** The jars of an unpacked release of Apache Kafka. */
+    /** Returns the jars of an unpacked release of Apache Kafka. */
     static KafkaJars ofRelease(Path home) {
         Path libraries = home.toAbsolutePath().resolve("libs");
         String[] names = libraries.toFile().list();
@@ -69,7 +69,7 @@ public record KafkaJars(String classPath) {
         return new KafkaJars(libraries + File.separator + "*");
     }
 
-    /** The command that runs one of Kafka's own tools, which logs errors only. */
+    /** Returns the command that runs one of Kafka's own tools, which logs errors only. */
     public List<String> command(Tool tool, List<String> arguments) {
         List<String> command = ChildProcess.java("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
         command.addAll(List.of("-cp", classPath, tool.mainClass));
@@ -135,7 +135,7 @@ public record KafkaJars(String classPath) {
         }
     }
 
-    /** Looks where the launcher of a checkout looks. */
+    /** Finds Maven in the same places as the launcher of a checkout. */
     private static Optional<Path> maven() {
         List<String> folders =
                 new ArrayList<>(List.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)));

@@ -14,7 +14,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** What the brokers of a folder keep across restarts. Broker {@code n} has the ports at index {@code n - 1}. */
+/**
+ * The cluster id and ports that the brokers of a folder keep across restarts. Broker {@code n} has the ports at index
+ * {@code n - 1}.
+ */
 record KafkaLayout(String clusterId, List<Integer> ports, List<Integer> controllerPorts) {
     static final String FILE = "brokers.properties";
 
@@ -22,7 +25,7 @@ record KafkaLayout(String clusterId, List<Integer> ports, List<Integer> controll
         return new KafkaLayout(Uuid.randomUuid().toString(), freePorts(brokers), freePorts(brokers));
     }
 
-    /** The same brokers, with clients' ports that count up from {@code first}. */
+    /** Returns the same layout with client ports that count up from {@code first}. */
     KafkaLayout withPortsFrom(int first) {
         return new KafkaLayout(
                 clusterId, IntStream.range(first, first + brokers()).boxed().toList(), controllerPorts);

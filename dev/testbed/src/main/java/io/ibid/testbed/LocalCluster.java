@@ -25,10 +25,12 @@ import java.util.stream.Stream;
 public final class LocalCluster implements AutoCloseable {
     public static final String MAIN_DATABASE = "demo";
 
-    /** For JVMs that share a few processors and live for a minute, in which C2 would cost more than it gives. */
+    /**
+     * Options for JVMs that share a few processors and live for a minute, in which C2 would cost more than it saves.
+     */
     public static final List<String> SMALL_JVM = List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** Only a standstill takes this long, even on a busy machine. */
+    /** Only a hung process takes this long, even on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final long POLL_MS = 100;
@@ -58,7 +60,7 @@ public final class LocalCluster implements AutoCloseable {
                 "--kafka=" + brokers, "--cluster-key=" + keyFile, "--object-store=" + folder.resolve("objects"));
     }
 
-    /** Starts so many more servers at the same moment, and waits until they serve. */
+    /** Starts {@code count} more servers at the same moment, and waits until they serve. */
     public List<IbidProcess> startServers(int count, String... options) {
         List<IbidProcess> added =
                 Stream.generate(() -> addServer(options)).limit(count).toList();
@@ -85,12 +87,12 @@ public final class LocalCluster implements AutoCloseable {
         return outsider;
     }
 
-    /** All servers, including those that are dead or paused. */
+    /** Returns all servers, including those that are dead or paused. */
     public List<IbidProcess> servers() {
         return List.copyOf(servers);
     }
 
-    /** The servers that are neither dead nor paused. */
+    /** Returns the servers that are neither dead nor paused. */
     public List<IbidProcess> running() {
         return servers.stream()
                 .filter(server -> server.isAlive() && !server.isPaused())
@@ -109,7 +111,7 @@ public final class LocalCluster implements AutoCloseable {
                 LocalCluster::isAcknowledged);
     }
 
-    /** Creates something by a POST that gives 409 if it exists already, such as a database or a feed. */
+    /** Creates a resource, such as a database or a feed, by a POST that responds with 409 if it already exists. */
     public void create(String path, String json) {
         retry(server -> {
             Reply reply = server.post(path, json);
@@ -142,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Sends writes to the running servers in turn, without waiting for earlier ones, until one is acknowledged.
+     * Sends writes to one running server after another, without waiting for earlier writes, until one is acknowledged.
      *
      * @return the time from this call to that acknowledgement
      */

@@ -42,7 +42,7 @@ public final class LocalKafka implements AutoCloseable {
     }
 
     /**
-     * As {@link #start(Path, int)}, on another address of this network namespace. The brokers have no authentication.
+     * Like {@link #start(Path, int)}, on another address of this network namespace. The brokers have no authentication.
      */
     public static LocalKafka startOn(String host, Path folder, int brokers) {
         return open(host, folder, brokers, null, KafkaJars.find()).start();
@@ -110,7 +110,7 @@ public final class LocalKafka implements AutoCloseable {
         }
     }
 
-    /** {@code HOST:PORT[,…]}, for {@code --kafka} and {@code bootstrap.servers}. */
+    /** Returns {@code HOST:PORT[,…]}, for {@code --kafka} and {@code bootstrap.servers}. */
     public String bootstrap() {
         return brokers.stream().map(Broker::address).collect(Collectors.joining(","));
     }
@@ -120,8 +120,8 @@ public final class LocalKafka implements AutoCloseable {
     }
 
     /**
-     * Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an
-     * error.
+     * Returns the reasons why the brokers would not survive the loss of one: partitions with a replica that is not in
+     * sync, or an error.
      */
     public List<String> underReplicatedPartitions() {
         // Kafka's own timeouts would wait for a paused broker for half a minute.

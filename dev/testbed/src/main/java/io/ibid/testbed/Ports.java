@@ -15,7 +15,10 @@ final class Ports {
 
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
-    /** Systems hand out ports from 32768 on by themselves, so one of those could be gone while its process is down. */
+    /**
+     * The system assigns ephemeral ports from 32768 on, so another socket could take one of those while its process is
+     * down.
+     */
     private static final int FIRST = 10_000;
 
     private static final int END = 32_768;

@@ -5,13 +5,13 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * What came of an HTTP request.
+ * The result of an HTTP request.
  *
  * @param status 0 if no response arrived; the body then names the cause
  */
 public record Reply(Outcome outcome, int status, String body) {
 
-    /** What a client may conclude about a write. */
+    /** The conclusion that a client may draw about a write. */
     public enum Outcome {
         /** It is durable. */
         ACKNOWLEDGED,
@@ -41,7 +41,7 @@ public record Reply(Outcome outcome, int status, String body) {
         return outcome == Outcome.ACKNOWLEDGED;
     }
 
-    /** The body of a successful response. */
+    /** Returns the body of a successful response. */
     public Value.Struct json() {
         if (!isAcknowledged()) {
             throw new ClusterFailure("a request failed with " + this);
@@ -49,7 +49,7 @@ public record Reply(Outcome outcome, int status, String body) {
         return (Value.Struct) Json.parse(body);
     }
 
-    /** The rows of a successful statement. */
+    /** Returns the rows of a successful statement. */
     public List<Value.Struct> items() {
         return Fields.structs(json(), "items");
     }

@@ -30,7 +30,7 @@ public final class Command {
     private final ProcessBuilder builder;
     private String input = "";
 
-    /** The exit code, and what the program printed. */
+    /** The program's exit code and output. */
     public record Result(int code, String output) {}
 
     private Command(List<String> words) {
@@ -50,7 +50,8 @@ public final class Command {
     }
 
     /**
-     * The Java of the tests, with these options, and with their permissions for native code, which differ between JDKs.
+     * Returns a command for the tests' Java, with these options and with the tests' permissions for native code, which
+     * differ between JDKs.
      */
     public static Command java(String... options) {
         Stream<String> permissions = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -92,13 +93,13 @@ public final class Command {
         return this;
     }
 
-    /** What the program finds on stdin in {@link #run}. */
+    /** Sets the program's stdin for {@link #run}. */
     public Command reading(String text) {
         input = text;
         return this;
     }
 
-    /** Where the output of {@link #start} goes, in place of a pipe. */
+    /** Sends the output of {@link #start} to a file instead of a pipe. */
     public Command outputTo(Path file) {
         builder.redirectOutput(file.toFile());
         return this;

@@ -17,7 +17,7 @@ public final class Forbidden {
             + "|java\\.util\\.(Timer|TimerTask)"
             + "|java\\.util\\.concurrent\\..*");
 
-    /** Shared data structures without blocking and without time. */
+    /** Concurrent data structures that neither block nor read the time. */
     private static final Pattern HARMLESS = Pattern.compile("java\\.util\\.concurrent\\.(atomic\\..*"
             + "|ConcurrentHashMap(\\$.*)?|ConcurrentMap|ConcurrentSkipListMap|ConcurrentSkipListSet"
             + "|ConcurrentNavigableMap|ConcurrentLinkedQueue|CopyOnWriteArrayList|TimeUnit)");
@@ -60,7 +60,7 @@ public final class Forbidden {
     private static final Pattern PARALLEL =
             Pattern.compile("java\\.util\\.stream\\..*\\.parallel|java\\.util\\..*\\.parallelStream");
 
-    /** Map collectors make a HashMap unless they are told which map to make. */
+    /** These collectors create a HashMap unless they are given a map factory. */
     private static final Set<String> COLLECTORS_WITH_A_MAP =
             Set.of("java.util.stream.Collectors.toMap", "java.util.stream.Collectors.groupingBy");
 
@@ -68,7 +68,7 @@ public final class Forbidden {
     public static final DescribedPredicate<JavaClass> TYPES =
             DescribedPredicate.describe("have effects", Forbidden::hasEffects);
 
-    /** Time, randomness, and whatever depends on the salt or the addresses of this JVM. */
+    /** Calls that read the time or randomness, or that depend on this JVM's hash salt or addresses. */
     public static final DescribedPredicate<AccessTarget> CALLS =
             DescribedPredicate.describe("differ from run to run", Forbidden::differs);
 

@@ -16,7 +16,7 @@ public final class FreePort {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int COUNT = FIRST_EPHEMERAL - FIRST;
 
-    /** Each process starts somewhere else. It then counts up, and so repeats no port. */
+    /** Each process starts at a different port and counts up, so it never repeats one. */
     private static final AtomicInteger OFFSET =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 

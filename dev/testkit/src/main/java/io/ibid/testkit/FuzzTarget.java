@@ -15,12 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code --long} lets {@link Jazzer} mutate them. Keep each finding as a plain test in that class.
  */
 public interface FuzzTarget {
-    /** Inputs that our own code has written. */
+    /** Returns valid inputs that Ibid's own code has written. */
     List<byte[]> seeds() throws Exception;
 
     /**
-     * Returns whether the input is valid, and false if the parser rejects it as it promises. Whatever this throws is a
-     * finding.
+     * Returns true if the input is valid, and false if the parser rejects it in the documented way. Any exception from
+     * this method is a finding.
      */
     boolean accepts(byte[] input) throws Exception;
 

@@ -35,12 +35,12 @@ public final class LogLines implements AutoCloseable {
         return this;
     }
 
-    /** Level and text of each line. */
+    /** Returns the level and text of each line. */
     public List<String> lines() {
         return lines;
     }
 
-    /** Waits until so many lines contain a text. */
+    /** Waits until {@code count} lines contain the text. */
     public void await(String text, int count) {
         Wait.explained(() -> "waited for " + count + " times \"" + text + "\" in " + lines)
                 .untilTrue(

@@ -21,8 +21,8 @@ public final class Planted {
     private Planted() {}
 
     /**
-     * The files at or below {@code root} whose name or content has one of the ASCII strings. Looks inside ZIP and gzip
-     * files.
+     * Returns the files at or below {@code root} whose name or content has one of the ASCII strings. Also searches
+     * inside ZIP and gzip files.
      */
     public static List<String> filesWith(Path root, String... strings) {
         File[] children = root.toFile().listFiles();

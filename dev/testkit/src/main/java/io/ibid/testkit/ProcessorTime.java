@@ -12,7 +12,7 @@ import org.awaitility.core.ThrowingRunnable;
 public final class ProcessorTime {
     private ProcessorTime() {}
 
-    /** Of the calling thread, so far. */
+    /** Returns the processor time that the calling thread has used so far. */
     public static Duration used() {
         return usedBy(Thread.currentThread());
     }

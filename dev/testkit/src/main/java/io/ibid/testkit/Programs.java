@@ -15,7 +15,7 @@ public final class Programs {
     /** Set by {@code .ci/run}, which installs every program. */
     private static final boolean ARE_REQUIRED = System.getenv("IBID_TEST_REQUIRES_PROGRAMS") != null;
 
-    /** Those that {@code .ci/run} has no means to install on this machine. */
+    /** The programs that {@code .ci/run} cannot install on this machine. */
     private static final List<String> OPTIONAL = List.of(
             System.getenv().getOrDefault("IBID_TEST_OPTIONAL_PROGRAMS", "").split(" "));
 
@@ -43,7 +43,7 @@ public final class Programs {
     }
 
     /**
-     * Returns the oldest {@code node} that the npm package claims, from {@code IBID_OLDEST_NODE}. Skips or fails as
+     * Returns the oldest {@code node} that the npm package supports, from {@code IBID_OLDEST_NODE}. Skips or fails as
      * {@link #require} does.
      */
     public static Path requireOldestNode() {

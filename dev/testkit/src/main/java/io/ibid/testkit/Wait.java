@@ -18,7 +18,7 @@ import org.awaitility.core.ThrowingRunnable;
  */
 public final class Wait {
     /**
-     * The deadline of every such wait, also for futures, queues and latches. Only a standstill takes this long, even on
+     * The deadline of every such wait, also for futures, queues and latches. Only a hung test takes this long, even on
      * a busy machine.
      */
     public static final long LIMIT_SECONDS = 300;
@@ -56,17 +56,23 @@ public final class Wait {
         QUICKLY.factory().untilAsserted(assertions);
     }
 
-    /** A wait whose timeout also shows this, such as the log of a process. It is computed only then. */
+    /**
+     * Returns a wait whose timeout also shows an explanation, such as the log of a process. The explanation is computed
+     * only then.
+     */
     public static Wait explained(Callable<?> explanation) {
         return new Wait(QUICKLY.intervalMsMax, LIMIT, explanation);
     }
 
-    /** Another longest pause between two checks: more for a costly condition, less to catch a short moment. */
+    /**
+     * Sets the longest pause between two checks. Use a longer one for a costly condition, and a shorter one to catch a
+     * brief state.
+     */
     public Wait everyMs(long intervalMs) {
         return new Wait(intervalMs, limit, explanation);
     }
 
-    /** Another deadline, for a test whose subject is the time, or whose work takes minutes. */
+    /** Sets the deadline, for a test that is about time, or whose work takes minutes. */
     public Wait atMost(Duration deadline) {
         return new Wait(intervalMsMax, deadline, explanation);
     }

@@ -1,6 +1,6 @@
 /**
- * How the tests of every module wait, start processes and fuzz parsers. This module depends on no other, and only tests
- * depend on it.
+ * Helpers with which the tests of every module wait, start processes and fuzz parsers. This module depends on no other,
+ * and only tests depend on it.
  */
 @NullMarked
 package io.ibid.testkit;

@@ -17,7 +17,7 @@ record Address(String text, boolean isRandom) {
     private static final byte LE_PUBLIC = 1;
     private static final byte LE_RANDOM = 2;
 
-    /** The address of an adapter or a device. */
+    /** Returns the address of an adapter or a device. */
     static Address of(Daemon daemon, String path, String type) throws IOException {
         String text = daemon.text(path, type, "Address");
         if (text.isEmpty()) {

@@ -30,7 +30,7 @@ final class Advertiser {
         this.onChange = onChange;
     }
 
-    /** The system has ended the advertisement. Any thread. */
+    /** Records that the system has ended the advertisement. Thread-safe. */
     void onStopped() {
         hasStopped.set(true);
         onChange.run();

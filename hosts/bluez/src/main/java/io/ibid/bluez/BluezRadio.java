@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Callers only state what they want. One thread brings BlueZ into that state, after each change on either side. */
+/**
+ * A radio whose callers only set the desired state. One thread brings BlueZ into that state after each change on either
+ * side.
+ */
 final class BluezRadio implements DittoRadio {
     private static final Logger log = Logs.of(BluezRadio.class);
 

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 
 /**
  * A connection to the system's D-Bus. Values arrive as plain maps, lists and strings, and failures as
- * {@link IOException}. Any thread.
+ * {@link IOException}. Thread-safe.
  */
 final class Bus implements AutoCloseable {
     private static final Logger log = Logs.of(Bus.class);
@@ -38,7 +38,7 @@ final class Bus implements AutoCloseable {
     private final DBusConnection connection;
     private volatile boolean isLost;
 
-    /** The callee, or the bus on its behalf, has answered with an error. */
+    /** An error response from the callee, or from the bus on its behalf. */
     static final class ErrorReply extends IOException {
         private final String name;
 
@@ -106,8 +106,8 @@ final class Bus implements AutoCloseable {
     }
 
     /**
-     * The unique name of the running bluetoothd, or null. A call to such a name never starts a service that the user
-     * has stopped.
+     * Returns the unique name of the running bluetoothd, or null. A call to such a name never starts a service that the
+     * user has stopped.
      */
     @Nullable
     String bluezOwner() throws IOException {

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * An adapter's connections to devices. BlueZ keeps a connection until it is told otherwise, and dials in both
- * directions may share one. So each dial and stream holds a lease, and the last lease disconnects. Any thread.
+ * An adapter's connections to devices. BlueZ keeps a connection until it is asked to disconnect, and dials in both
+ * directions may share one. Each dial and stream therefore holds a lease, and releasing the last lease disconnects.
+ * Thread-safe.
  */
 final class Connections {
     private static final Logger log = Logs.of(Connections.class);

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** One run of bluetoothd, with a copy of its objects that its signals keep current. Any thread. */
+/** One run of bluetoothd, with a copy of its objects that its signals keep current. Thread-safe. */
 final class Daemon {
     private static final Logger log = Logs.of(Daemon.class);
 
@@ -156,7 +156,7 @@ final class Daemon {
         return bus.call(owner, path, type, method, signature, arguments);
     }
 
-    /** A call that ends something, which may have ended already with its device, its adapter or the daemon. */
+    /** Calls a method that ends something, which may already have ended with its device, its adapter or the daemon. */
     void release(String path, String type, String method, String signature, Object... arguments) {
         try {
             call(path, type, method, signature, arguments);

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * The settings of bluetoothd that cut links or identify the device. D-Bus does not show them, so they come from the
- * daemon's command line and configuration file. What this process cannot see, as in a container, is not reported.
+ * daemon's command line and configuration file. Settings that this process cannot read, as in a container, are not
+ * reported.
  */
 final class DaemonSettings {
     /** These read protected characteristics of every connected phone, which then asks its user to pair. */

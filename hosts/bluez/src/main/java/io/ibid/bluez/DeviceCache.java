@@ -6,9 +6,9 @@ import java.util.Set;
 import org.freedesktop.dbus.DBusPath;
 
 /**
- * Bounds the devices that scans leave in bluetoothd, and in our copy of its objects. With {@code TemporaryTimeout = 0}
- * it keeps every address of every passer-by. Only devices that have appeared since this cache began are removed, and
- * none that the user has a use for.
+ * Bounds the devices that scans leave in bluetoothd, and in the driver's copy of its objects. With
+ * {@code TemporaryTimeout = 0}, bluetoothd keeps every address of every passer-by. Only devices that have appeared
+ * since this cache was created are removed, and none that the user needs.
  */
 final class DeviceCache {
     static final int DEVICES_MAX = 1_024;
@@ -18,7 +18,7 @@ final class DeviceCache {
     private final Daemon daemon;
     private final String adapter;
 
-    /** The one heard longest ago comes first. Guarded by this. */
+    /** The least recently seen device comes first. Guarded by this. */
     private final Set<String> devices = new LinkedHashSet<>();
 
     DeviceCache(Daemon daemon, String adapter) {

@@ -33,8 +33,8 @@ final class Dialler {
     private final int mtuMax;
 
     /**
-     * Channels in a row that have opened, and carried nothing. Addresses change, so they are not counted for each
-     * device.
+     * The number of consecutive channels that opened but carried no data. Addresses change, so they are not counted for
+     * each device.
      */
     private final AtomicInteger silentChannels = new AtomicInteger();
 

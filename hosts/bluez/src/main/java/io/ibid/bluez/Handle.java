@@ -5,9 +5,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * What a scan has heard: the path of a device, and the advertisement, which tells the databases of that device apart.
- */
+/** A scan result: the path of a device, and the advertisement, which distinguishes the databases of that device. */
 record Handle(String device, byte[] advertisement) {
     private static final Pattern TEXT = Pattern.compile("([\\w/]+)#((?:\\p{XDigit}{2})*)");
 

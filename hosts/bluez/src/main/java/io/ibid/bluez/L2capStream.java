@@ -89,7 +89,7 @@ final class L2capStream {
                 if (socket.send(Arrays.copyOfRange(bytes, from, to))) {
                     from = to;
                 } else {
-                    // An old controller needs so many fragments for one packet that they never fit the send buffer.
+                    // An old controller splits a packet into more fragments than the send buffer holds.
                     packetBytes = Math.max(PACKET_BYTES_MIN, packetBytes / 2);
                 }
             }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the driver finds the system's files and its D-Bus.
+ * The locations of the system's files and its D-Bus.
  *
  * @param system as in the property {@code os.name}
  */
@@ -23,7 +23,7 @@ record Machine(String system, Path root, String busAddress) {
         return system.equals("Linux");
     }
 
-    /** Whether the kernel has this adapter or, for null, any. */
+    /** Returns whether the kernel has the named adapter, or any adapter if the name is null. */
     boolean hasAdapter(@Nullable String name) {
         String[] names = root.resolve("sys/class/bluetooth").toFile().list();
         return names != null

@@ -76,7 +76,10 @@ final class PoweredAdapter {
         return wasSwitchedOff || !daemon.is(path, Daemon.ADAPTER, "Powered");
     }
 
-    /** Returns what BlueZ has refused. An adapter that cannot advertise still scans and dials. */
+    /**
+     * Applies the desired state, and returns a problem for each request that BlueZ has rejected. An adapter that cannot
+     * advertise still scans and dials.
+     */
     List<Problem> apply(byte[] advertisement, ScanMode mode) {
         List<Problem> refusals = new ArrayList<>();
         try {
@@ -103,7 +106,7 @@ final class PoweredAdapter {
         return refusals;
     }
 
-    /** When {@link #apply} must be called again. */
+    /** Returns the time until {@link #apply} must be called again. */
     long msUntilDue() {
         return discovery.msUntilDue();
     }

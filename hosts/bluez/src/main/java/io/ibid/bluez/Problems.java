@@ -5,7 +5,7 @@ import io.ibid.transports.DittoRadio.Problem.Kind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The wording of what stops the radio. {@link DaemonSettings} has what only harms it. */
+/** The messages for problems that stop the radio. {@link DaemonSettings} has those that only degrade it. */
 final class Problems {
     private Problems() {}
 

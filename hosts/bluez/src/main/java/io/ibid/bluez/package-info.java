@@ -1,8 +1,8 @@
 /**
  * Bluetooth LE on Linux. The SDK finds {@link io.ibid.bluez.BluezDriver} as a service.
  *
- * <p>A {@code BluezRadio} holds a {@code Bus}, on it a {@code Daemon}, and in that a {@code PoweredAdapter}. When one
- * of them is lost, the radio discards it with all that it holds, and makes it anew.
+ * <p>A {@code BluezRadio} holds a {@code Bus}, which holds a {@code Daemon}, which holds a {@code PoweredAdapter}. When
+ * one of them is lost, the radio discards it with everything that it holds, and creates it again.
  */
 @NullMarked
 package io.ibid.bluez;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The documents per second at which a restarted server replays what it has missed, from the start of its JVM until it
- * has no lag. The reference is the rate at which the leader took these documents: a follower that is slower never
- * catches up under full load.
+ * Measures the documents per second at which a restarted server replays the writes that it has missed, from the start
+ * of its JVM until it has no lag. The reference is the rate at which the leader accepted these documents, because a
+ * slower follower never catches up under full load.
  */
 final class CatchUp {
     private CatchUp() {}

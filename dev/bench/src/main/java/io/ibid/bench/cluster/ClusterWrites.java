@@ -20,9 +20,9 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Single inserts from 256 clients over HTTP, at the leader and through a follower. The references take the same bodies
- * from as many clients: a bare producer with the servers' settings, whose topic has three replicas of which two must be
- * in sync, and a single server.
+ * Measures single inserts from 256 clients over HTTP, at the leader and through a follower. The references receive the
+ * same bodies from as many clients: a bare producer with the servers' settings, whose topic has three replicas of which
+ * two must be in sync, and a single server.
  */
 final class ClusterWrites {
     private static final double GOAL = 0.5;

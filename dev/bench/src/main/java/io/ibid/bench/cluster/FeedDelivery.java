@@ -81,7 +81,7 @@ final class FeedDelivery {
                 name, "write-without-feed", deliveredMs, Rounds.median(acknowledgedMs), "ms", Better.LOWER, null);
     }
 
-    /** Waits for the events of so many different documents. */
+    /** Waits for the events of the given number of distinct documents. */
     private void receive(int documents) {
         Set<String> keys = new HashSet<>();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -44,7 +44,7 @@ final class Testbed implements AutoCloseable {
         return cluster;
     }
 
-    /** The settings that the servers have. */
+    /** Returns the servers' Kafka settings. */
     KafkaSettings kafka() {
         return KafkaSettings.of(kafka.bootstrap());
     }
@@ -79,7 +79,7 @@ final class Testbed implements AutoCloseable {
         return perSecond(count, startNs);
     }
 
-    /** The size of the records of the matching topics, on one broker. */
+    /** Returns the size of the records of the matching topics, on one broker. */
     long logBytes(String topicPattern) throws IOException {
         try (Stream<Path> files = Files.walk(kafka.brokers().getFirst().folder().resolve("data"))) {
             return files.map(Path::toFile)

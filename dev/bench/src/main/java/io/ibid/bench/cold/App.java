@@ -159,14 +159,14 @@ final class App {
         return 0;
     }
 
-    /** Returns the time just before the statement. */
+    /** Updates a document, and returns the time just before the statement. */
     private long update(String id) {
         long startedMicros = nowMicros();
         ditto.store.execute("UPDATE orders SET counter = :n WHERE _id = :id", Map.of("id", id, "n", startedMicros));
         return startedMicros;
     }
 
-    /** The wall clock, because two processes cannot compare their {@link System#nanoTime}. */
+    /** Reads the wall clock, because two processes cannot compare their {@link System#nanoTime}. */
     private static long nowMicros() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }

@@ -23,7 +23,7 @@ final class AppPair implements AutoCloseable {
         receiver = new AppProcess(receiverFolder, loaded.store(), receiverOptions);
     }
 
-    /** What a first sync has taken. The processor time is that of both sides, and the memory is the receiver's peak. */
+    /** The cost of a first sync. The processor time is that of both sides, and the memory is the receiver's peak. */
     record Cost(double wallMs, double cpuMs, double residentMib) {}
 
     /** Measures from the receiver's {@code sync.start()} until a query there counts all documents. */

@@ -11,7 +11,7 @@ import java.util.List;
  * thread.
  */
 final class AppProcess implements AutoCloseable {
-    /** The merges have ended when so long a time adds less than {@link #QUIET_BYTES}. */
+    /** The merges count as finished when the process writes less than {@link #QUIET_BYTES} in this time. */
     private static final long QUIET_MS = 2_000;
 
     private static final long QUIET_BYTES = 64 << 10;
@@ -30,12 +30,15 @@ final class AppProcess implements AutoCloseable {
         return Long.parseLong(jvm.call(command + " " + argument));
     }
 
-    /** The next number that the application prints. */
+    /** Reads the next number that the application prints. */
     long read() {
         return Long.parseLong(jvm.readLine());
     }
 
-    /** Afterwards the store has nothing left to write, and the process is still there to be measured. */
+    /**
+     * Closes the database once the store has nothing left to write. The process keeps running, so that it can be
+     * measured.
+     */
     void closeDatabaseAfterMerges() throws IOException, InterruptedException {
         double written;
         do {

@@ -12,7 +12,7 @@ public final class ColdBenchmarks {
         return all(1);
     }
 
-    /** @param divisor of the sizes, for tests */
+    /** @param divisor divides the sizes, for tests */
     public static List<Benchmark> all(int divisor) {
         return List.of(
                 new OpenBenchmark("cold/open", 10_000 / divisor),

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What Linux counts for a process. On other systems the sizes are NaN. */
+/** Linux's counters for a process. On other systems the sizes are NaN. */
 record ProcessCounters(Path folder) {
 
     ProcessCounters(long pid) {
@@ -31,12 +31,12 @@ record ProcessCounters(Path folder) {
         return exist() ? number(folder.resolve("status"), "VmHWM:") / 1024.0 : Double.NaN;
     }
 
-    /** All that the process has handed to the system, for files and sockets. */
+    /** Returns the bytes that the process has written to files and sockets. */
     double writtenBytes() throws IOException {
         return exist() ? (double) number(folder.resolve("io"), "wchar:") : Double.NaN;
     }
 
-    /** How often each living thread has gone to sleep. */
+    /** Returns how often each live thread has gone to sleep. */
     Map<Task, Long> wakeUps() throws IOException {
         Map<Task, Long> counts = new HashMap<>();
         try (DirectoryStream<Path> tasks = Files.newDirectoryStream(folder.resolve("task"))) {

@@ -20,19 +20,19 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * How often the threads of an idle device wake in the background profile. Six processes run mDNS on loopback, and each
- * keeps five links with TLS. They take the stores in turn. The second row has the JVM's own threads, which an empty
- * program has too. Needs Linux.
+ * Measures how often the threads of an idle device wake in the background profile. Six processes run mDNS on loopback,
+ * and each keeps five links with TLS. The processes use the stores in rotation. The second row counts the JVM's own
+ * threads, which an empty program has too. Needs Linux.
  */
 record WakeUpBenchmark(String name) implements Benchmark {
     private static final int DEVICES = 6;
     private static final double GOAL = 1;
     private static final String UNIT = "wake-ups/s";
 
-    /** Until the timers of the last change and the first rounds of mDNS have passed. */
+    /** Long enough for the timers of the last change and the first rounds of mDNS to pass. */
     private static final Duration SETTLING = Duration.ofSeconds(50);
 
-    /** Linux keeps 15 characters of a name. The threads that carry virtual threads count as ours. */
+    /** Linux keeps 15 characters of a thread's name. The carriers of virtual threads count as Ibid's threads. */
     private static final Pattern JVM_THREAD =
             Pattern.compile("(VM|G1|GC|C1|C2) .*|Monitor Deflati|Service Thread|Sweeper thread|Common-Cleaner");
 

@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 
-/** Documents that one side writes while the other is away. Their text is random, so LZ4 cannot compress it. */
+/** Documents that one side writes while the other is offline. Their text is random, so LZ4 cannot compress it. */
 public record Backlog(int commits, int documentsPerCommit, int documentBytes) {
     public int documents() {
         return commits * documentsPerCommit;
@@ -16,7 +16,9 @@ public record Backlog(int commits, int documentsPerCommit, int documentBytes) {
         return (long) documents() * documentBytes;
     }
 
-    /** The documents of one commit, which are the same at every call. Their ids count from 0 over all commits. */
+    /**
+     * Returns the documents of one commit, which are the same at every call. Their ids count from 0 over all commits.
+     */
     public List<Value> commit(int number) {
         List<Value> documents = new ArrayList<>();
         for (int id = number * documentsPerCommit; documents.size() < documentsPerCommit; id++) {

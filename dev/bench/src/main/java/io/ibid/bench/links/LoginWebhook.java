@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An identity provider on loopback that gives everybody all rights for a fixed time. The token {@link #READER} may only
- * read, and a token that is a JSON object states its own permissions.
+ * An identity provider on loopback that grants every user all permissions for a fixed time. The token {@link #READER}
+ * may only read, and a token that is a JSON object states its own permissions.
  */
 public final class LoginWebhook implements AutoCloseable {
     public static final String PROVIDER = "staff";

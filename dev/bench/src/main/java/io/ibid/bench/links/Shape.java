@@ -11,7 +11,7 @@ package io.ibid.bench.links;
 public record Shape(long bytesPerSecond, long delayMs, long stallMs, long breakPeriodMs) {
     private static final long DELAY_MS = 20;
 
-    /** A link with a delay of 20 ms that never stalls or breaks. */
+    /** Returns a link with a delay of 20 ms that never stalls or breaks. */
     public static Shape steady(long bytesPerSecond) {
         return new Shape(bytesPerSecond, DELAY_MS, 0, 0);
     }

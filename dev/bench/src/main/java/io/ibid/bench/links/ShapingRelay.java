@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Forwards loopback connections to one port, over a link of a given {@link Shape}. It reads no faster than it forwards,
- * so whatever a sender writes ahead waits in the kernel's buffers, and is lost at a break. Thread-safe.
+ * so the bytes that a sender writes ahead wait in the kernel's buffers, and are lost at a break. Thread-safe.
  */
 public final class ShapingRelay implements AutoCloseable {
     private static final long STALL_PERIOD_NS = SECONDS.toNanos(5);
@@ -50,12 +50,12 @@ public final class ShapingRelay implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** The connections that have reached the target so far. */
+    /** Returns the number of connections that have reached the target. */
     public int connections() {
         return connections.get();
     }
 
-    /** The bytes that have crossed so far, in both directions. */
+    /** Returns the bytes forwarded so far, in both directions. */
     public long bytes() {
         return bytes.get();
     }
@@ -124,7 +124,7 @@ public final class ShapingRelay implements AutoCloseable {
         private long freeAtNs = System.nanoTime();
         private long nextStallNs = freeAtNs + STALL_PERIOD_NS;
 
-        /** Returns the time at which so many further bytes have left. */
+        /** Returns the time at which {@code count} further bytes will have been sent. */
         synchronized long reserve(int count) {
             freeAtNs = Math.max(freeAtNs, System.nanoTime()) + SECONDS.toNanos(count) / shape.bytesPerSecond();
             if (freeAtNs > nextStallNs) {
@@ -165,7 +165,7 @@ public final class ShapingRelay implements AutoCloseable {
             }
         }
 
-        /** An empty piece is the end of its direction. */
+        /** Writes a piece to the socket. An empty piece marks the end of its direction. */
         private void deliver(byte[] piece, Socket to) {
             if (isSilent) {
                 return;

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A backlog on its way between a device and its server, over a WebSocket through a {@link ShapingRelay}. The two have
- * synced before, so this is no first backfill. Logins cross the relay too.
+ * The transfer of a backlog between a device and its server, over a WebSocket through a {@link ShapingRelay}. The two
+ * have synced before, so this is not a first backfill. Logins cross the relay too.
  */
 record Transfer(Backlog backlog, Direction direction, Shape link, Duration loginLifetime) {
     private static final String DATABASE = "links";
@@ -30,7 +30,10 @@ record Transfer(Backlog backlog, Direction direction, Shape link, Duration login
         DOWN
     }
 
-    /** From the start of sync until the receiver shows all documents; both infinite if it never did. */
+    /**
+     * The cost from the start of sync until the receiver shows all documents. Both values are infinite if it never
+     * does.
+     */
     record Cost(double bytes, double seconds) {}
 
     Cost measure(Path folder, Duration limit) throws IOException, InterruptedException {

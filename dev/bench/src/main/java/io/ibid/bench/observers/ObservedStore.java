@@ -18,14 +18,14 @@ final class ObservedStore implements AutoCloseable {
     private static final int BATCH = 1_000;
     private static final long WAIT_MS = 60_000;
 
-    /** Levels are below this. */
+    /** The exclusive upper bound of the levels. */
     static final int LEVELS = 100_000;
 
     private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "bench"));
     private final List<String> ids = new ArrayList<>();
     private final List<Watched> observers = new ArrayList<>();
 
-    /** One observer; the fields are written by the thread that delivers. */
+    /** One observer. The delivering thread writes its fields. */
     static final class Watched {
         private final String query;
         private final Value.Struct arguments;
@@ -37,7 +37,7 @@ final class ObservedStore implements AutoCloseable {
             this.arguments = arguments;
         }
 
-        /** Looks at the first row, as an app does that shows a list. */
+        /** Reads the first row, like an app that shows a list. */
         private void deliver(Execution result) {
             rows = result.rest();
             if (!rows.isEmpty()) {
@@ -46,21 +46,18 @@ final class ObservedStore implements AutoCloseable {
             commitId = result.commitId();
         }
 
-        /** The commit of the newest result. */
+        /** Returns the commit of the newest result. */
         long commitId() {
             return commitId;
         }
 
-        /** The newest result. */
+        /** Returns the newest result. */
         List<ResultRow> rows() {
             return rows;
         }
     }
 
-    /**
-     * Fills the store: document number i is in team {@code i mod teams} and has a level by a sequence that looks
-     * random.
-     */
+    /** Fills the store. Document number i is in team {@code i mod teams}, and has a pseudorandom level. */
     ObservedStore(int documents, int teams) {
         Documents source = new Documents(1);
         for (int from = 0; from < documents; from += BATCH) {
@@ -92,14 +89,14 @@ final class ObservedStore implements AutoCloseable {
         return ids.get(number);
     }
 
-    /** Runs a mutation; gives its commit. */
+    /** Runs a mutation, and returns its commit. */
     long execute(String statement, Value.Struct arguments) {
         try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
             return execution.commitId();
         }
     }
 
-    /** Gives a document another level. */
+    /** Sets the level of a document. */
     long update(String id, long level) {
         Value.Struct arguments = Value.Struct.builder(2)
                 .put("id", Value.of(id))

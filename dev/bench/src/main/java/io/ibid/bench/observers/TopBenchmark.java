@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * An observer of the 50 orders with the highest level: the time from the beginning of an update until the observer has
- * the result behind it, the median of many. Every update changes the result: it takes an order into it, or out of it.
+ * Measures the median time from the start of an update until an observer of the 50 orders with the highest level has
+ * the new result. Every update moves an order into the result or out of it.
  *
- * @param line what to report of the comparison of many documents with few
+ * @param line selects the figure to report from the comparison of many documents with few
  */
 record TopBenchmark(String name, Line line) implements Benchmark {
 
-    /** What to report. */
+    /** Selects the figure to report. */
     interface Line {
         Measurement of(Rounds rounds, String name);
     }
@@ -33,12 +33,12 @@ record TopBenchmark(String name, Line line) implements Benchmark {
     private static final int COMMITS = 1_000;
     private static final long WAIT_NS = 10_000_000_000L;
 
-    /** The median of the many alone. */
+    /** Reports the median with many documents. */
     static Line median(double goalUs) {
         return (rounds, name) -> rounds.bounded(name, REFERENCE, 1, "us", Better.LOWER, goalUs);
     }
 
-    /** How much longer it takes with many documents than with few. */
+    /** Reports how much longer an update takes with many documents than with few. */
     static Line ratio(double goal) {
         return (rounds, name) -> rounds.compare(name, REFERENCE, 1, "us", Better.LOWER, goal);
     }
@@ -78,14 +78,14 @@ record TopBenchmark(String name, Line line) implements Benchmark {
             return Rounds.medianMicros(nanos);
         }
 
-        /** An order of which nothing is known gets a level among the highest. */
+        /** Gives a random order one of the highest levels. */
         private long enter(Random random) {
             Value.Struct above = top.rows().get(random.nextInt(TOP)).value();
             long level = above.get("level") instanceof Value.Int(long number) ? number : 0;
             return timed(store.id(random.nextInt(store.size())), level + 1);
         }
 
-        /** An order of the result gets a low level. */
+        /** Gives an order of the result a low level. */
         private long leave(Random random) {
             Value.Struct row = top.rows().get(random.nextInt(TOP)).value();
             String id = row.get("_id") instanceof Value.Text(String text) ? text : "";

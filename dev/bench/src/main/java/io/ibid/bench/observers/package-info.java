@@ -1,6 +1,7 @@
 /**
- * The rows {@code observers/*}: what registered observers cost those who write. The databases are in memory, so that no
- * disk's sync hides it. Every run ends with a check that each observer has received the newest result of its query.
+ * The rows {@code observers/*}, which measure how much registered observers slow down writes. The databases are in
+ * memory, so that fsyncs do not hide the cost. Every run ends with a check that each observer has received the newest
+ * result of its query.
  */
 @NullMarked
 package io.ibid.bench.observers;

@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * How long a statement takes that no cache knows, from text to tree, and from text to what can be executed:
- * microseconds a statement, mean of the statements of the other rows. SQLite prepares the same ones in its own words.
+ * Measures how long an uncached statement takes from text to syntax tree, and from text to executable plan. The value
+ * is the mean over the statements of the other rows, in microseconds. SQLite prepares the equivalent SQL.
  */
 record ParseBenchmark(String name) implements Benchmark {
     private static final double PARSE_GOAL_US = 2;

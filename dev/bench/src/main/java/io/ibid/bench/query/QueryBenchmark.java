@@ -25,10 +25,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of statement, run by ours and by SQLite, and the reads and writes of it alone of RocksDB.
+ * One kind of statement, run by Ibid and by SQLite, and as plain reads and writes by RocksDB.
  *
- * @param work made of the ids that are loaded
- * @param goal what the ratio to SQLite must reach; null: nothing
+ * @param work creates the work from the loaded ids
+ * @param goal the goal for the ratio to SQLite, or null if there is none
  */
 record QueryBenchmark(
         String name,
@@ -71,7 +71,7 @@ record QueryBenchmark(
         }
     }
 
-    /** @param sides ours on each store, SQLite, and RocksDB alone */
+    /** @param sides Ibid on each store, SQLite, and plain RocksDB */
     private List<Measurement> measure(List<String> ids, List<QuerySide> sides, Settings settings)
             throws IOException, InterruptedException {
         QueryWork job = work.apply(ids);

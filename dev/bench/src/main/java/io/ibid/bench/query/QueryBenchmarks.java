@@ -22,12 +22,12 @@ public final class QueryBenchmarks {
         return List.copyOf(rows);
     }
 
-    /** The statements of these names, with little cache. */
+    /** Returns a benchmark of the named statements with a small cache. */
     public static Benchmark beyondCache(int documents, List<String> names) {
         return new BeyondCacheBenchmark("query/beyond-cache", documents, names);
     }
 
-    /** The statements of these names, on stores that are loaded once. */
+    /** Returns a benchmark of the named statements on stores that are loaded once. */
     public static Benchmark together(int documents, List<String> names) {
         return new Together("query", documents, statements(names));
     }
@@ -43,7 +43,7 @@ public final class QueryBenchmarks {
         return statements().stream().filter(row -> names.contains(row.name())).toList();
     }
 
-    /** Those that write come last. */
+    /** Returns all statements. Those that write come last. */
     static List<QueryBenchmark> statements() {
         return List.of(
                 row("query/by-id", 4, ids -> QueryWork.byId(ids, 4_000), 0.7),

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a side does in one slice. A slice gives every side the same requests, which are made before the clock starts.
+ * The work of a side in one slice. Every side gets the same requests, which are prepared before the clock starts.
  *
- * @param unit of the rate
+ * @param unit the unit of the rate
  * @param writes whether each operation waits for the disk
  */
 record QueryWork(String unit, boolean writes, Slices slices) {
@@ -24,7 +24,7 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     private static final String PER_QUERY = "queries/s";
     private static final String PER_DOCUMENT = "docs/s";
 
-    /** Makes the work of a slice. */
+    /** Creates the work of a slice. */
     interface Slices {
         Slice of(Random random, int slice);
     }
@@ -35,10 +35,10 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     }
 
     /**
-     * What came of it.
+     * The result of a slice.
      *
-     * @param operations of the work's unit
-     * @param checksum the same on all sides
+     * @param operations the number of operations, in the work's unit
+     * @param checksum must be the same on all sides
      */
     record Done(long operations, long checksum) {}
 
@@ -117,7 +117,7 @@ record QueryWork(String unit, boolean writes, Slices slices) {
         });
     }
 
-    /** One statement that changes about a hundredth of all documents. */
+    /** Returns one statement that changes about a hundredth of all documents. */
     static QueryWork update() {
         return new QueryWork(PER_DOCUMENT, true, (random, slice) -> {
             int quantity = random.nextInt(QUANTITIES);
@@ -130,7 +130,7 @@ record QueryWork(String unit, boolean writes, Slices slices) {
         });
     }
 
-    /** One statement that inserts so many documents beside those that are there. */
+    /** Returns one statement that inserts {@code count} new documents. */
     static QueryWork insert(int count) {
         return new QueryWork(PER_DOCUMENT, true, (random, slice) -> {
             List<Document> documents = new Documents(1_000 + slice).next(count);
@@ -141,7 +141,7 @@ record QueryWork(String unit, boolean writes, Slices slices) {
         });
     }
 
-    /** Fills a side with so many documents and makes the indexes. */
+    /** Fills a side with {@code count} documents, and creates the indexes. */
     static void load(QuerySide side, int count) {
         Documents.load(count, side::insert);
         side.index();

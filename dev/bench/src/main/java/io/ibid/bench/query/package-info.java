@@ -1,10 +1,10 @@
 /**
- * The rows {@code query/*}: statements over 100,000 documents with indexes, against SQLite with documents in its binary
- * JSON and indexes on expressions; and beside them what RocksDB alone takes for the same gets, scans and puts, which is
- * the floor.
+ * The rows {@code query/*}, which run statements over 100,000 indexed documents. One reference is SQLite, with
+ * documents in its binary JSON and indexes on expressions. The other is plain RocksDB with the same gets, scans and
+ * puts, which is the lower bound.
  *
- * <p>Both sides have the same documents, indexes and durability, read all that a query returns, and must come to the
- * same result: a checksum of each slice is compared.
+ * <p>Ibid and SQLite have the same documents, indexes and durability, and read each query's whole result. A checksum of
+ * each slice verifies that their results are equal.
  */
 @NullMarked
 package io.ibid.bench.query;

@@ -25,7 +25,7 @@ record BusyLinkBenchmark(String name) implements Benchmark {
     private static final int EDITS_PER_ROUND = 4;
     private static final long BYTES_BETWEEN_EDITS = 5_000;
 
-    /** Each of the two takes ten seconds of the link for a round. */
+    /** The photo and the backfill each occupy the link for ten seconds per round. */
     private static final int DOCUMENTS_PER_ROUND = 500;
 
     private static final int PHOTO_BYTES_PER_ROUND = 200_000;

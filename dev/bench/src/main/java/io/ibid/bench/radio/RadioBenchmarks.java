@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class RadioBenchmarks {
     private RadioBenchmarks() {}
 
-    /** @param divisor of the sizes, for tests */
+    /** @param divisor divides the sizes, for tests */
     public static List<Benchmark> all(int divisor) {
         return List.of(
                 new CabinBenchmark("radio/cabin", 30, 120_000 / divisor),
@@ -20,7 +20,7 @@ public final class RadioBenchmarks {
                 new BusyLinkBenchmark("radio/busy-link"));
     }
 
-    /** In place of a reference, every line says that it is simulated. */
+    /** Returns a line that is marked as simulated in place of a reference. */
     static Measurement line(String name, List<Double> values, String unit, Better better, @Nullable Double goal) {
         return Figure.of(name, "simulated", values, Double.NaN, unit, better, goal);
     }

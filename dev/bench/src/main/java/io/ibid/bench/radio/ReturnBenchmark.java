@@ -7,7 +7,7 @@ import io.ibid.bench.Settings;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All bytes with which a neighbor returns into range, and gets the edit that it has missed. */
+/** Measures the bytes that a neighbor exchanges when it returns into range and receives the edit that it has missed. */
 record ReturnBenchmark(String name, long longAbsenceMs) implements Benchmark {
     private static final double GOAL_BYTES = 2_000;
     private static final int DOCUMENTS = 50;

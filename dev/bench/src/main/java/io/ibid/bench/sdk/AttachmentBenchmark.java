@@ -15,13 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attachment from one peer to another over loopback, in a process with 64 MiB of heap: from the call of
- * {@code fetchAttachment} until it is complete, durable and verified. The reference is one thread that reads a socket,
- * hashes and writes a file, without an fsync, while another sends the same bytes from a file.
+ * Measures the transfer of an attachment between two peers over loopback, in a process with 64 MiB of heap, from the
+ * call of {@code fetchAttachment} until the data is complete, durable and verified. The reference is one thread that
+ * reads a socket, hashes and writes a file without an fsync, while another sends the same bytes from a file.
  *
- * <p>Ours always syncs the file, at the end and once in between. Work is equal where an fsync is free, so the goal is
- * for a file system in memory; what it takes on the disk stands beside it. A machine without enough memory has the
- * disk's row alone, with the goal.
+ * <p>Ibid always fsyncs the file, at the end and once in between. The work is therefore equal only where an fsync is
+ * free, so the goal applies to a file system in memory, and a second row shows the time on the disk. A machine without
+ * enough memory has only the disk's row, which then has the goal.
  */
 record AttachmentBenchmark(String name, long bytes) implements Benchmark {
     private static final double RATIO_GOAL = 0.6;
@@ -45,7 +45,7 @@ record AttachmentBenchmark(String name, long bytes) implements Benchmark {
         return measurements;
     }
 
-    /** A folder where an fsync costs nothing; null when the machine has none with space for the copies. */
+    /** Returns a folder where an fsync costs nothing, or null if the machine has none with space for the copies. */
     private @Nullable Path memory() throws IOException {
         boolean hasRoom = Files.isDirectory(MEMORY)
                 && Files.getFileStore(MEMORY).type().equals("tmpfs")

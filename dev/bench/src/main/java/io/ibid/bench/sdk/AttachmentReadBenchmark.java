@@ -16,8 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What it costs to verify an attachment on each read: its stream, which checks the hash of every chunk, beside a plain
- * read of the very same file. The file is in the page cache, so no disk hides the cost.
+ * Measures the cost of verifying an attachment on each read. It compares the attachment's stream, which checks the hash
+ * of every chunk, with a plain read of the same file. The file is in the page cache, so the disk does not hide the
+ * cost.
  */
 record AttachmentReadBenchmark(String name, long bytes) implements Benchmark {
 

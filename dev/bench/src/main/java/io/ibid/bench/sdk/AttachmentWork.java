@@ -28,7 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The child process: a peer with a large attachment, and on demand another one that fetches it, or the same by hand.
+ * The child process. It has a peer with a large attachment, and on command fetches it with another peer or copies it
+ * over a plain socket.
  */
 final class AttachmentWork {
     static final int BLOCK_BYTES = 64 << 10;
@@ -65,7 +66,7 @@ final class AttachmentWork {
                 .build());
     }
 
-    /** Bytes that do not repeat from block to block. */
+    /** Writes a file in which no block repeats. */
     static void write(Path file, long length) throws IOException {
         byte[] block = new byte[BLOCK_BYTES];
         new Random(1).nextBytes(block);

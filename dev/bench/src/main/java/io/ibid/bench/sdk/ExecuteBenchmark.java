@@ -24,13 +24,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the SDK costs around a statement: processor time of the process for inserts of one document each, 1,000 of them
- * in flight. The reference hands the same statements to a thread like the one that the SDK runs them on, without its
- * stages, its arguments and its result.
+ * Measures the SDK's overhead for a statement, as the processor time of the process for single-document inserts with
+ * 1,000 in flight. The reference submits the same statements to a thread like the SDK's, without the SDK's stages,
+ * argument conversion and result.
  */
 record ExecuteBenchmark(String name) implements Benchmark {
     private static final String INSERT = "INSERT INTO orders DOCUMENTS (:document)";
-    /** 100,000 over the least number of rounds. */
+    /** 100,000 statements in the minimum number of rounds. */
     private static final int STATEMENTS_PER_ROUND = 20_000;
 
     private static final int IN_FLIGHT = 1_000;
@@ -83,7 +83,7 @@ record ExecuteBenchmark(String name) implements Benchmark {
         return Value.Struct.builder(1).put("document", document).build();
     }
 
-    /** Per statement. */
+    /** Returns the processor time per statement. */
     private static double cpuMicros(Insert insert, AtomicLong inserted) throws InterruptedException {
         OperatingSystemMXBean process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         Semaphore free = new Semaphore(IN_FLIGHT);

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * From the start of the JVM to the result of the first query in a small program that opens an existing database. What
- * it is compared with are the same program ended earlier: when it begins, and when the database is open.
+ * Measures the time from the start of the JVM to the result of the first query, in a small program that opens an
+ * existing database. The references are the same program when it ends earlier: at its start, and once the database is
+ * open.
  */
 record FirstQueryBenchmark(String name) implements Benchmark {
 

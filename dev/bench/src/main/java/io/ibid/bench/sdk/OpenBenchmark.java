@@ -24,8 +24,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The call that opens a database of 200,000 documents that was closed in order. The reference is RocksDB alone, opening
- * a copy of the same files. Both have been read before, so the disk takes no part.
+ * Measures the call that opens a cleanly closed database of 200,000 documents. The reference is plain RocksDB, which
+ * opens a copy of the same files. Both have been read before, so the disk is not involved.
  */
 record OpenBenchmark(String name) implements Benchmark {
     private static final int DOCUMENTS = 200_000;

@@ -1,6 +1,4 @@
-/**
- * What the calls of an application cost.
- */
+/** The rows {@code sdk/*}, which measure the cost of an application's calls. */
 @NullMarked
 package io.ibid.bench.sdk;
 

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 /** Helidon with its default settings and one route, which reads the body and sends a constant response. */
 final class BareHelidon implements AutoCloseable {
 
-    /** What the route does with a body before it responds. */
+    /** Handles a request's body before the route responds. */
     @FunctionalInterface
     interface Work {
         void accept(byte[] body) throws IOException, InterruptedException;

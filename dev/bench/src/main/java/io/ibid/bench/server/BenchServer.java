@@ -39,7 +39,7 @@ public final class BenchServer implements AutoCloseable {
         }
     }
 
-    /** Without TLS, and with sync started. */
+    /** Starts a server without TLS, and starts its sync. */
     public static BenchServer forBrowsers(Path folder) {
         BenchServer started = new BenchServer(folder, new TlsChoice.LoopbackOnly());
         started.database.sync().start(List.of(), List.of());

@@ -42,7 +42,7 @@ record BenchTenant(HttpClient client, int port, String id) {
         call(key, "store/execute", statement(text));
     }
 
-    /** What the database uses now of one of its limits. */
+    /** Returns the database's current usage of one of its limits. */
     long used(String limit) throws IOException, InterruptedException {
         Value.Struct used =
                 (Value.Struct) call(BenchServer.SECRET, "limits", null).get("used");

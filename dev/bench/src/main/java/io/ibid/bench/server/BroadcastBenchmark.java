@@ -18,7 +18,7 @@ record BroadcastBenchmark(String name, int devices, int writesPerRound) implemen
     private static final double GOAL_MS = 100;
     private static final int WARM_UP_ROUNDS = 2;
 
-    /** Lets the server take the acknowledgements of the previous write. */
+    /** Lets the server process the acknowledgements of the previous write. */
     private static final long PAUSE_MS = 100;
 
     @Override

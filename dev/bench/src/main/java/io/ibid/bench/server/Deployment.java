@@ -23,7 +23,7 @@ final class Deployment implements AutoCloseable {
         this.server = new ServerProcess(folder, hasTls, filter);
     }
 
-    /** @param stores over how many stores the devices are spread */
+    /** @param stores the number of shops over which the devices are spread */
     static Deployment start(Path folder, int devices, int stores, boolean hasTls, Filter filter)
             throws IOException, InterruptedException {
         Deployment deployment = new Deployment(folder, hasTls, filter);
@@ -55,7 +55,7 @@ final class Deployment implements AutoCloseable {
         insertOrder(http, "store", Value.of(store));
     }
 
-    /** The field is in the id too, because permissions read only that. */
+    /** Inserts an order. The field is in the id too, because permissions can read only the id. */
     private void insertOrder(HttpConnection http, String field, Value value) throws IOException {
         String member = '"' + field + "\":" + Json.write(value);
         http.post(BenchServer.EXECUTE_PATH, """
@@ -68,7 +68,7 @@ final class Deployment implements AutoCloseable {
         return fleet.awaitDocuments(logins.size());
     }
 
-    /** The devices stay disconnected until {@link #reconnectAll}. */
+    /** Restarts the server. The devices stay disconnected until {@link #reconnectAll}. */
     void restartServer(boolean hasTls) throws IOException, InterruptedException {
         fleet.disconnect();
         server.close();
@@ -98,7 +98,7 @@ final class Deployment implements AutoCloseable {
         return server.processorTime();
     }
 
-    /** Fails if a device has had to dial again since {@link #retries} returned this. */
+    /** Fails if a device has had to dial again since {@link #retries} returned the given count. */
     void requireNoRetriesSince(long retries) {
         if (retries() > retries) {
             throw new BenchmarkFailure(retries() - retries + " sessions broke during the measurement");

@@ -42,7 +42,7 @@ final class DeviceReport {
         return key;
     }
 
-    /** Updates the time and the disk usage, and returns what the server lacks. */
+    /** Updates the time and the disk usage, and returns the delta that the server lacks. */
     Delta update() {
         long nowMs = System.currentTimeMillis();
         boolean isNew = document.isBlank();

@@ -1,6 +1,6 @@
 package io.ibid.bench.server;
 
-/** What limits a device to the orders of its store and to those of which it is the courier. */
+/** The means that limits a device to the orders of its store and to those of which it is the courier. */
 enum Filter {
     /** The condition of its subscription. The device may read everything. */
     CONDITION,

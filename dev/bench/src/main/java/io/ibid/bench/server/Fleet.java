@@ -29,7 +29,7 @@ final class Fleet implements AutoCloseable {
     /** Outside a storm few devices dial at once, so that none has to dial twice. */
     private static final int CONCURRENT_DIALS = 8;
 
-    /** For jars, the store and a baseline's devices. */
+    /** The open files reserved for jars, the store and a baseline's devices. */
     private static final int OTHER_FILES = 500;
 
     private static final long WAIT_SECONDS = 180;
@@ -43,7 +43,10 @@ final class Fleet implements AutoCloseable {
     private volatile @Nullable Exception lastFailure;
     private final AtomicLong retries = new AtomicLong();
 
-    /** When each document has arrived. The semaphore counts them, so that a wait for many wakes few times. */
+    /**
+     * The arrival time of each document. The semaphore counts the arrivals, so that a wait for many documents wakes
+     * rarely.
+     */
     private final Queue<Long> arrivalsNs = new ConcurrentLinkedQueue<>();
 
     private final Semaphore arrivals = new Semaphore(0);
@@ -52,7 +55,7 @@ final class Fleet implements AutoCloseable {
 
     Fleet() throws IOException {}
 
-    /** The server's process inherits the limit, and needs as many files. */
+    /** Checks the limit on open files. The server's process inherits the limit, and needs as many files. */
     static void requireFileLimit(int devices) {
         int needed = devices + OTHER_FILES;
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
@@ -77,7 +80,7 @@ final class Fleet implements AutoCloseable {
                 .toList();
     }
 
-    /** Adds devices, spread over so many stores, and returns when all have synced. */
+    /** Adds devices, spread over the given number of stores, and returns when all have synced. */
     void connect(ServerProcess server, List<DeviceLogin> logins, int stores) throws InterruptedException {
         Semaphore dialing = new Semaphore(CONCURRENT_DIALS);
         for (int i = 0; i < logins.size(); i++) {
@@ -96,7 +99,10 @@ final class Fleet implements AutoCloseable {
         members.forEach(member -> member.start(server, () -> {}));
     }
 
-    /** Waits until so many devices have received one document each, and the server has stored their small peer info. */
+    /**
+     * Waits until {@code count} devices have received one document each, and the server has stored their small peer
+     * info.
+     */
     void awaitSynced(int count) throws InterruptedException {
         awaitDocuments(count);
         if (!reports.tryAcquire(count, WAIT_SECONDS, TimeUnit.SECONDS)) {
@@ -173,7 +179,7 @@ final class Fleet implements AutoCloseable {
             onReported = () -> {};
         }
 
-        /** The interrupted thread closes its socket. */
+        /** Interrupts the thread, which then closes its socket. */
         void stop() {
             isStopped = true;
             if (thread != null) {
@@ -209,7 +215,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** How many dials have failed, or have led to a session that broke. */
+    /** Returns how many dials have failed, or have led to a session that broke. */
     long retries() {
         return retries.get();
     }
@@ -235,7 +241,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Reads again for a while if the server has another number of sessions than expected. */
+    /** Counts the server's sessions, and retries for a while if their number is not the expected one. */
     private static long countSessions(ServerProcess server, int expected) throws IOException, InterruptedException {
         long sessions = server.read(Gauge.CONNECTED_DEVICES);
         for (int reads = 1; sessions != expected && reads < STATUS_READS; reads++) {

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The lookups per second of a tenant with a few connections, beside a tenant with many and beside one with as few. A
- * fair server gives it the same.
+ * Measures the lookups per second of a tenant with a few connections, once beside a tenant with many and once beside
+ * one with as few. On a fair server the two rates are equal.
  */
 record FloodBenchmark(String name, int few, int many, Duration turn) implements Benchmark {
     private static final double GOAL = 0.5;
@@ -58,7 +58,7 @@ record FloodBenchmark(String name, int few, int many, Duration turn) implements 
         }
     }
 
-    /** The connections have one turn to open, which does not count. */
+    /** Measures the quiet tenant's rate. The connections have one period to open, which does not count. */
     private double rate(Reader quiet, Reader noisy, int noisyConnections) throws InterruptedException {
         long fromNs = System.nanoTime() + turn.toNanos();
         long untilNs = fromNs + turn.toNanos();

@@ -15,8 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A log and nothing else: one thread writes all waiting records into a preallocated file, and calls fdatasync once for
- * them. Thread-safe.
+ * A minimal write-ahead log. One thread writes all waiting records into a preallocated file, and calls fdatasync once
+ * for them. Thread-safe.
  */
 final class GroupCommit implements Closeable {
     private static final int FILE_BYTES = 16 << 20;

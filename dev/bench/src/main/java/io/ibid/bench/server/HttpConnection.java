@@ -91,7 +91,7 @@ final class HttpConnection implements Closeable {
                 200);
     }
 
-    /** Afterwards the connection carries WebSocket frames, through {@link #input} and {@link #write}. */
+    /** Upgrades the connection, which then carries WebSocket frames through {@link #input} and {@link #write}. */
     void upgradeToWebSocket(String path) throws IOException {
         exchange(
                 "GET " + path + " HTTP/1.1\r\n" + HOST_HEADER + "Connection: Upgrade\r\nUpgrade: websocket\r\n"
@@ -103,7 +103,7 @@ final class HttpConnection implements Closeable {
         socket.setSoTimeout(timeoutMs);
     }
 
-    /** Not for {@link Kind#SOCKET}. */
+    /** Returns the channel. Not available for {@link Kind#SOCKET}. */
     SocketChannel channel() {
         return socket.getChannel();
     }

@@ -11,9 +11,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What logged-in, synced and idle devices cost a server, over WebSockets with TLS: its memory for each, its processor
- * time for their keepalives, and the rate at which they connected. Their handshakes share the cores with the server, so
- * its processor time for a connection is reported too. Measured once, whatever the number of rounds.
+ * Measures the cost of logged-in, synced and idle devices to a server, over WebSockets with TLS: its memory per device,
+ * its processor time for their keepalives, and the rate at which they connected. Their handshakes share the cores with
+ * the server, so its processor time for a connection is reported too. Measured once, regardless of the number of
+ * rounds.
  */
 record IdleDevicesBenchmark(String name, int devices, Duration idle) implements Benchmark {
     private static final double GOAL_KB = 40;
@@ -62,7 +63,7 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
         }
     }
 
-    /** The share of one core that the server uses during one more idle period. */
+    /** Returns the share of one core that the server uses during one more idle period. */
     private double busyPercent(ServerProcess server) throws InterruptedException {
         Duration before = server.processorTime();
         long startNs = System.nanoTime();

@@ -28,8 +28,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device without a database. On the wire it does what the SDK does with one subscription: it subscribes to its own
- * small peer info too, uploads that a second after each connection and then every five minutes, answers and sends
+ * A device without a database. On the wire it behaves like the SDK with one subscription: it subscribes to its own
+ * small peer info too, uploads that a second after each connection and then every five minutes, sends and responds to
  * keepalives, and has the same timeouts. It drops the documents that it receives. Used by one thread at a time.
  */
 final class LightDevice {
@@ -116,7 +116,7 @@ final class LightDevice {
         private long nextPingMs = Long.MAX_VALUE;
         private long nextReportMs = Long.MAX_VALUE;
 
-        /** Whether the server has our store and has answered our last CUT. */
+        /** Whether the server knows this device's store and has acknowledged its last CUT. */
         private boolean maySendUnit;
 
         Session(WebSocket socket, Listener listener) {

@@ -47,7 +47,7 @@ public final class Load implements Rounds.Side {
     private final ClientFactory clients;
     private final AtomicLong requests = new AtomicLong();
 
-    /** One for each turn, including those of the warm-up. */
+    /** One entry for each run of the load, including those of the warm-up. */
     private final List<Latency> latencies = new ArrayList<>();
 
     public Load(Duration turn, ClientFactory clients) {
@@ -60,7 +60,7 @@ public final class Load implements Rounds.Side {
         this.clients = clients;
     }
 
-    /** A new load like this one, from so many clients. */
+    /** Returns a copy of this load with another number of clients. */
     public Load withClients(int otherCount) {
         return new Load(turn, otherCount, clients);
     }
@@ -120,7 +120,7 @@ public final class Load implements Rounds.Side {
         return requests.get();
     }
 
-    /** The lines {@code -p50} and {@code -p99}, over the last so many turns. */
+    /** Returns the lines {@code -p50} and {@code -p99}, over the last {@code turns} runs. */
     public List<Measurement> latencyBeside(Load reference, String row, String referenceName, int turns) {
         return List.of(
                 latencyBeside(reference, row + "-p50", referenceName, turns, Latency::p50Ms),

@@ -91,7 +91,7 @@ record NeighbourBenchmark(String name, int liveQueries, boolean hasExports, Dura
         return new Tenants(noisy, keys, quiet, quiet.createKey("admin", "admin", "null"));
     }
 
-    /** A statement of 100 kB. */
+    /** Returns a statement of 100 kB. */
     private static String insertFile(Random random) {
         byte[] content = new byte[FILE_BYTES];
         random.nextBytes(content);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The requests with which one tenant takes all that it can get: slow joins, and streams and bodies that never end. They
- * last until it is closed.
+ * A tenant that uses all the resources it can get, with slow joins and with streams and bodies that never end. Its
+ * requests last until it is closed.
  */
 final class NoisyTenant implements Closeable {
     /** The number of orders to the fourth power. */
@@ -36,7 +36,7 @@ final class NoisyTenant implements Closeable {
         this.tenant = tenant;
     }
 
-    /** Returns once the server has taken or rejected the streams. */
+    /** Returns once the server has accepted or rejected the streams. */
     void start(Keys keys, int liveQueries, boolean hasExports) throws IOException {
         for (int i = 0; i < liveQueries; i++) {
             awaitStatus(send(keys.reader(), "POST", "store/observe", statement("SELECT * FROM orders LIMIT 1")));

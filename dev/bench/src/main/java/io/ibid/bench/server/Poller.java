@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Reading goes
- * ahead of responding, because a real device does not wait for the responses of other devices before it sees a
+ * Runs the sessions of a fleet on one thread, which takes half the processor time of one thread per session. Reading
+ * has priority over responding, because a real device does not wait for the responses of other devices before it sees a
  * document. Thread-safe.
  */
 final class Poller implements AutoCloseable {
@@ -52,7 +52,7 @@ final class Poller implements AutoCloseable {
         return System.nanoTime() / 1_000_000;
     }
 
-    /** Blocks while the session runs, and throws what has ended it. The caller closes the channel. */
+    /** Blocks while the session runs, and throws the exception that ended it. The caller closes the channel. */
     void run(SocketChannel channel, Session session) throws IOException {
         Entry entry = new Entry(channel, session, new CompletableFuture<>());
         channel.configureBlocking(false);

@@ -59,7 +59,7 @@ final class ServerProcess implements AutoCloseable {
         return new HttpConnection(port, hasTls ? HttpConnection.Kind.TLS_CHANNEL : HttpConnection.Kind.CHANNEL);
     }
 
-    /** How the devices of this server choose their orders. */
+    /** Returns how the devices of this server select their orders. */
     Filter filter() {
         return filter;
     }
@@ -77,7 +77,7 @@ final class ServerProcess implements AutoCloseable {
         jvm.close();
     }
 
-    /** The process itself. */
+    /** Runs the server process. */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(System.out, true, UTF_8);
         System.setOut(System.err); // a log may go there

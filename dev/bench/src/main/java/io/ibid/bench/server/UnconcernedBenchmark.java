@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The server's processor time for a write that concerns one device, with few, some and many devices connected. Three
- * servers take turns. The time is that of the whole process, so it includes the keepalives and resume tokens of all
- * other devices.
+ * Measures the server's processor time for a write that concerns one device, with few, some and many devices connected.
+ * Three servers are measured alternately. The time is that of the whole process, so it includes the keepalives and
+ * resume tokens of all other devices.
  *
- * @param turn a multiple of the keepalive interval, so that each turn has the same share of keepalives
+ * @param turn the duration of one measurement; a multiple of the keepalive interval, so that each has the same share of
+ *     keepalives
  */
 record UnconcernedBenchmark(String name, Filter filter, int few, int some, int many, Duration turn)
         implements Benchmark {
@@ -57,7 +58,7 @@ record UnconcernedBenchmark(String name, Filter filter, int few, int some, int m
         }
     }
 
-    /** Each write is for the next device in turn, and follows the delivery of the previous one. */
+    /** Measures writes for one device after another. Each write follows the delivery of the previous one. */
     private double microsPerWrite(Deployment deployment) throws IOException, InterruptedException {
         Duration before = deployment.processorTime();
         long endNs = System.nanoTime() + turn.toNanos();

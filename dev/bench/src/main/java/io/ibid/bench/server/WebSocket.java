@@ -31,7 +31,7 @@ final class WebSocket implements Closeable {
         return connection.channel();
     }
 
-    /** Whether a part of a message has been read from the channel already. */
+    /** Returns whether a part of a message has already been read from the channel. */
     boolean hasBuffered() throws IOException {
         return connection.input().available() > 0;
     }

@@ -49,7 +49,7 @@ public record WritesBenchmark(String name, Duration turn) implements Benchmark {
         }
     }
 
-    /** Each body has a random id that ends in the request's number. */
+    /** Returns request bodies, each with a random id that ends in the request's number. */
     public static LongFunction<String> insertBodies() {
         List<Document> templates = new Documents(1).next(TEMPLATES);
         return number -> {
@@ -59,7 +59,7 @@ public record WritesBenchmark(String name, Duration turn) implements Benchmark {
         };
     }
 
-    /** One fsync can serve at most one request of each client. */
+    /** Checks that all inserts are durable. One fsync can serve at most one request of each client. */
     private static void requireDurable(long inserts, long stored, long fsyncs) {
         if (stored != inserts || fsyncs * Load.CLIENTS < inserts) {
             throw new BenchmarkFailure(

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
-/** Ours: whole statements through the blocking call, as an app makes them; every row is decoded. */
+/** Ibid's side. It runs whole statements through the blocking call, as an app does, and decodes every row. */
 public final class IbidSide implements QuerySide {
     private static final String BY_ID = "SELECT * FROM orders WHERE _id = :id";
     private static final String OF_QUANTITY = " FROM orders WHERE quantity = :quantity AND rating = :rating";

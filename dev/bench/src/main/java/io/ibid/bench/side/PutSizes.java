@@ -14,24 +14,24 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * How large the entries are that our store writes for a document, so that RocksDB alone can be given the same work.
- * They are read out of a store that ours wrote.
+ * The sizes of the entries that Ibid writes for a document, so that plain RocksDB can be given the same work. They are
+ * read from a store that Ibid wrote.
  *
- * @param documentKeyBytes mean length of the keys in the table of documents
- * @param documentValueBytes mean length of the values there
- * @param changeKeyBytes mean length of the keys in the change index
- * @param changeValueBytes mean length of the values there
+ * @param documentKeyBytes the mean length of the keys in the table of documents
+ * @param documentValueBytes the mean length of the values there
+ * @param changeKeyBytes the mean length of the keys in the change index
+ * @param changeValueBytes the mean length of the values there
  */
 public record PutSizes(int documentKeyBytes, int documentValueBytes, int changeKeyBytes, int changeValueBytes) {
 
     private static final int SAMPLE = 1_000;
 
-    /** Writes a sample with our store into {@code folder} and looks at its entries. */
+    /** Writes a sample with Ibid into {@code folder}, and measures its entries. */
     public static PutSizes learn(Path folder) {
         return learn(folder, new Documents(1).next(SAMPLE));
     }
 
-    /** Likewise, of 1,000 documents of the caller's. */
+    /** Measures the entries of a sample of 1,000 documents that the caller supplies. */
     public static PutSizes learn(Path folder, List<Documents.Document> sample) {
         try (IbidSide ours = new IbidSide(folder, Profile.SMALL)) {
             ours.insert(sample);
@@ -85,8 +85,8 @@ public record PutSizes(int documentKeyBytes, int documentValueBytes, int changeK
     }
 
     /**
-     * The document's text, cut off or repeated to the size of a record: real content, so that compression has real
-     * work.
+     * Returns the document's JSON, truncated or repeated to the size of a record, so that compression has realistic
+     * input.
      */
     public byte[] documentValue(String json) {
         byte[] text = json.getBytes(StandardCharsets.UTF_8);

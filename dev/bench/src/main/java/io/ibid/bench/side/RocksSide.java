@@ -29,9 +29,9 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * What RocksDB alone takes for the gets, scans and puts that a statement needs at least, with the settings of ours.
- * Entries are opaque bytes of the sizes that ours writes, and which documents an index would find is known beforehand.
- * Its checksums mean nothing.
+ * Plain RocksDB with Ibid's settings, which does only the gets, scans and puts that a statement needs at a minimum.
+ * Entries are opaque bytes of the sizes that Ibid writes, and the documents that an index would find are known
+ * beforehand. Its checksums are meaningless.
  */
 public final class RocksSide implements QuerySide {
 
@@ -78,7 +78,7 @@ public final class RocksSide implements QuerySide {
         }
     }
 
-    /** The document, an entry in the order of changes, and one for each index. */
+    /** Writes each document, an entry in the change index, and an entry for each secondary index. */
     @Override
     public void insert(List<Document> documents) {
         long commit = commits.incrementAndGet();
@@ -148,7 +148,10 @@ public final class RocksSide implements QuerySide {
         return ids.size();
     }
 
-    /** The commit of a document's old entry in the order of changes is not kept; any key of that size will do. */
+    /**
+     * Rewrites documents. The key of a document's old entry in the change index is not kept, so any key of that size is
+     * used.
+     */
     private void rewrite(List<String> ids) {
         long commit = commits.incrementAndGet();
         try (WriteBatch batch = new WriteBatch()) {
@@ -170,7 +173,7 @@ public final class RocksSide implements QuerySide {
         return Documents.FIELDS;
     }
 
-    /** The entries of the indexes are written with their documents. */
+    /** Does nothing, because the index entries are written with their documents. */
     @Override
     public void index() {}
 
@@ -260,7 +263,7 @@ public final class RocksSide implements QuerySide {
         }
     }
 
-    /** A clean stop: without the flush the next open would replay the log. */
+    /** Flushes and closes. Without the flush, the next open would replay the log. */
     @Override
     public void close() {
         try (FlushOptions flush = new FlushOptions()) {

@@ -18,8 +18,8 @@ import java.util.List;
 
 /**
  * SQLite as an app would use it for documents: JSON in a column, indexes on expressions, prepared statements, a
- * write-ahead log with an fsync at every commit, and as much cache as ours. A whole document is parsed once, by
- * Jackson. Threads share one connection and take turns, which is faster than one connection each: those find the
+ * write-ahead log with an fsync at every commit, and as much cache as Ibid. Jackson parses each whole document once.
+ * Threads share one connection, which is faster than one connection each, because separate connections find the
  * database busy and sleep.
  */
 public final class SqliteSide implements QuerySide {
@@ -72,7 +72,7 @@ public final class SqliteSide implements QuerySide {
         this(folder, layout, 1);
     }
 
-    /** @param stores how many of ours share the budget of page caches. All but the first also have a block cache */
+    /** @param stores how many Ibid stores share the budget of page caches. All but the first also have a block cache */
     public SqliteSide(Path folder, Layout layout, int stores) {
         long shareKib = Runtime.getRuntime().maxMemory() / 16 >> 10;
         long cacheKib = Math.min(128 << 10, stores == 1 ? shareKib / 2 : shareKib / stores + shareKib);
@@ -173,7 +173,7 @@ public final class SqliteSide implements QuerySide {
         return fields;
     }
 
-    /** The first index has the id too, so that it serves {@link #covered} alone, as ours does. */
+    /** Creates the indexes. The first includes the id, so that it covers {@link #covered}, as Ibid's does. */
     @Override
     public void index() {
         try {
@@ -307,7 +307,7 @@ public final class SqliteSide implements QuerySide {
         }
     }
 
-    /** How it would run a statement of these, in its own words. */
+    /** Returns SQLite's query plan for a statement. */
     public String plan(String statement) {
         StringBuilder plan = new StringBuilder();
         try (Statement explain = connection.createStatement();

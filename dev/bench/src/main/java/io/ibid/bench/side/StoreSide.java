@@ -20,17 +20,17 @@ public interface StoreSide extends AutoCloseable {
     int select(String id);
 
     /**
-     * Checks that everything acknowledged so far was made durable.
+     * Checks that every write acknowledged so far is durable.
      *
-     * @param threads how many threads wrote at once; so many acknowledgements may share a sync
-     * @throws BenchmarkFailure when it was not
+     * @param threads how many threads wrote at once, and so how many acknowledgements may share an fsync
+     * @throws BenchmarkFailure if a write was not durable
      */
     void checkDurability(int threads);
 
     @Override
     void close();
 
-    /** Checks a store's own count of fsyncs against what it acknowledged. */
+    /** Checks a store's own count of fsyncs against its count of acknowledged writes. */
     static void checkSyncs(String store, long acknowledged, long syncs, int threads) {
         if (syncs * threads < acknowledged) {
             throw new BenchmarkFailure(store + " acknowledged " + acknowledged + " commits of " + threads

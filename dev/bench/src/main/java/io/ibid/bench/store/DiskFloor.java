@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How long the disk itself takes: writes of one size into a file that has its length already, each followed by
- * fdatasync. A store whose commits take clearly less does not wait for the disk, whatever its settings say.
+ * Measures the disk itself, with writes of one size into a preallocated file, each followed by fdatasync. A store whose
+ * commits are clearly faster does not wait for the disk, regardless of its settings.
  */
 final class DiskFloor {
 
-    /** A commit may take this part of what the disk takes for the same bytes: two medians of one noisy disk differ. */
+    /**
+     * The least share of the disk's time that a commit may take for the same bytes. Two medians of one noisy disk
+     * differ.
+     */
     private static final double TOLERANCE = 0.7;
 
     private static final int FILE_BYTES = 4 << 20;
@@ -37,17 +40,14 @@ final class DiskFloor {
         }
     }
 
-    /** Commits of the store under suspicion. */
+    /** The commits of the store that is checked. */
     @FunctionalInterface
     interface Commits {
         /** Commits once; returns how long the commit alone took, in nanoseconds. */
         long commit();
     }
 
-    /**
-     * Lets store and disk sync in turns, one by one: a disk's speed changes within milliseconds with what else the
-     * machine does.
-     */
+    /** Alternates single commits with single fsyncs, because other load changes a disk's speed within milliseconds. */
     void compare(Commits store) throws IOException {
         ByteBuffer content = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = open()) {

@@ -30,8 +30,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * What has changed since the first commit, after one document was updated very often: one look and one step, if the
- * change index leaves no trail of what it has removed. The reference is a store in which nothing was updated.
+ * Measures reading the changes since the first commit, after one document was updated very often. This takes one seek
+ * and one step, if the change index keeps no trace of removed entries. The reference is a store in which nothing was
+ * updated.
  */
 record ResumeBenchmark(String name, Profile profile) implements Benchmark {
 
@@ -118,7 +119,7 @@ record ResumeBenchmark(String name, Profile profile) implements Benchmark {
         transaction.update(COLLECTION, ID, List.of(new Modification.Increment(Path.of("n"), 1)), Typing.FLEXIBLE);
     }
 
-    /** From a token of the first commit to the end of the changes. */
+    /** Returns the time to read from a token of the first commit to the end of the changes. */
     private static double millis(Store store) {
         long start = System.nanoTime();
         try (Published published = store.published();

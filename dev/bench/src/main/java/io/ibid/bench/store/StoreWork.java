@@ -15,22 +15,22 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * What a side does in one slice, in documents per second. The same slice gives every side the same documents, made
- * before the clock starts.
+ * The work of a side in one slice, measured in documents per second. Every side gets the same documents for the same
+ * slice, which are generated before the clock starts.
  */
 sealed interface StoreWork {
 
-    /** Documents that are in the store before the first round. */
+    /** Returns the number of documents in the store before the first round. */
     int loaded();
 
     int threads();
 
-    /** Whether each operation waits for the disk. */
+    /** Returns whether each operation waits for the disk. */
     default boolean writes() {
         return true;
     }
 
-    /** Documents in one transaction. */
+    /** Returns the number of documents in one transaction. */
     default int commitDocuments() {
         return 1;
     }
@@ -38,7 +38,7 @@ sealed interface StoreWork {
     /** Does one slice's work; returns documents per second. */
     double measure(StoreSide side, int slice) throws InterruptedException;
 
-    /** Inserts new documents, so many a transaction. */
+    /** Inserts new documents, {@code documentsEach} per transaction. */
     record Insert(int threads, int transactions, int documentsEach, Map<Integer, List<Document>> made)
             implements StoreWork {
 
@@ -69,7 +69,7 @@ sealed interface StoreWork {
         }
     }
 
-    /** Changes one field of one document a transaction. */
+    /** Changes one field of one document per transaction. */
     record Update(int threads, List<String> ids, int updates) implements StoreWork {
         Update(int threads, int loaded, int updates) {
             this(threads, Documents.loadedIds(loaded), updates);
@@ -91,7 +91,10 @@ sealed interface StoreWork {
         }
     }
 
-    /** Deletes the oldest documents, so many a transaction. As many new ones are inserted before the clock starts. */
+    /**
+     * Deletes the oldest documents, {@code documentsEach} per transaction. As many new ones are inserted before the
+     * clock starts.
+     */
     record Delete(int loaded, int transactions, int documentsEach, Map<StoreSide, Queue<String>> stored)
             implements StoreWork {
         Delete(int loaded, int transactions, int documentsEach) {

@@ -22,11 +22,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of work, done by ours on each store, by SQLite with either kind of table, and by RocksDB alone.
+ * One kind of work, done by Ibid on each store, by SQLite with either kind of table, and by plain RocksDB.
  *
- * @param work made for each run, by its settings
- * @param sqliteGoal what the ratio to the better SQLite must reach
- * @param rocksGoal what the ratio to RocksDB must reach
+ * @param work creates the work for each run from its settings
+ * @param sqliteGoal the goal for the ratio to the faster SQLite layout
+ * @param rocksGoal the goal for the ratio to RocksDB
  */
 record WorkBenchmark(
         String name,
@@ -87,7 +87,7 @@ record WorkBenchmark(
         }
     }
 
-    /** What one commit hands to the disk at the very least: its documents, and no less than a page of SQLite's log. */
+    /** Returns the least number of bytes that one commit writes: its documents, and at least a page of SQLite's log. */
     private static int commitBytes(StoreWork job) {
         return Math.max(
                 SQLITE_FRAME_BYTES,

@@ -1,8 +1,8 @@
 /**
- * The rows {@code store/*}: local reads and writes against SQLite and against RocksDB without a database around it.
+ * The rows {@code store/*}, which compare local reads and writes with SQLite and with plain RocksDB.
  *
- * <p>All sides do the same work with the same durability, and prove it: ours by the storage's own count of fsyncs,
- * SQLite by reading its settings back and by taking as long as the disk does, RocksDB by its own count as well.
+ * <p>All sides do the same work with the same durability, which is verified: for Ibid and RocksDB by their own counts
+ * of fsyncs, and for SQLite by reading its settings back and by checking that it takes as long as the disk does.
  */
 @NullMarked
 package io.ibid.bench.store;

@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The disk alone: one block into a file that has its length already, and fdatasync. */
+/** Measures the disk alone, with one block written into a preallocated file, and fdatasync. */
 final class DiskSync implements AutoCloseable {
 
     private static final int FILE_BYTES = 4 << 20;
@@ -22,7 +22,7 @@ final class DiskSync implements AutoCloseable {
         channel.force(true);
     }
 
-    /** Writes and syncs once; gives nanoseconds. */
+    /** Writes and fsyncs once, and returns the nanoseconds. */
     long once() throws IOException {
         long position = writes++ * BLOCK_BYTES % FILE_BYTES;
         long start = System.nanoTime();

@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer without anything gets all documents of a server: from the dialling until they are durable and visible, as one
- * unit. Beside it the same documents through a plain socket into plain RocksDB. Then once more through a tap, for the
- * bytes.
+ * Measures how long an empty peer takes to receive all documents of a server, from dialing until they are durable and
+ * visible as one unit. The reference sends the same documents through a plain socket into plain RocksDB. A further run
+ * through a {@link Tap} counts the bytes.
  *
- * @param goal documents per second; null: no goal
+ * @param goal documents per second, or null if there is no goal
  */
 record FirstSyncBenchmark(
         String name, int documents, @Nullable Double goal) implements Benchmark {

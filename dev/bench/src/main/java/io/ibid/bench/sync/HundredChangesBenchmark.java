@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * While a peer is away one field of each of a hundred documents changes, in a transaction each; it comes back: what TCP
- * carries after the greeting until both are silent. The reference is a JSON patch of the same changes: each document's
- * id, the field and its value.
+ * Measures the TCP payload when a peer reconnects, after the greeting and until both ends are silent. While the peer
+ * was offline, one field of each of a hundred documents changed, each in its own transaction. The reference is a JSON
+ * patch of the same changes, with each document's id, the field and its value.
  */
 record HundredChangesBenchmark(String name, int documents) implements Benchmark {
 
@@ -43,7 +43,7 @@ record HundredChangesBenchmark(String name, int documents) implements Benchmark 
         }
     }
 
-    /** Gives the bytes of the JSON patch. */
+    /** Makes the changes, and returns the bytes of their JSON patch. */
     private static long change(Sender sender, int slice) {
         Random random = new Random(slice);
         List<String> ids = sender.ids();

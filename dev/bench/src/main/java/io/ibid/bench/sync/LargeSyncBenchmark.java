@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer without anything gets all documents of a server, of about 225 bytes each, both of them processes with 512 MiB
- * of heap and a disk: from the dialling until all are durable and visible. Beside it the same documents through a plain
- * socket into plain RocksDB, in the same process. With the large sizes once, and else three times.
+ * Measures how long an empty peer takes to receive all documents of a server, from dialing until they are durable and
+ * visible. The documents have about 225 bytes each, and both ends are processes with 512 MiB of heap and a disk. The
+ * reference sends the same documents through a plain socket into plain RocksDB, in the same process. Runs once with the
+ * large sizes, otherwise three times.
  */
 record LargeSyncBenchmark(String name, int documents, int documentsLarge) implements Benchmark {
     private static final String HEAP = "-Xmx512m";

@@ -18,8 +18,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * What the physics of a first sync cost: a stream of documents from a socket, the puts that our store makes for them,
- * one sync at the end. No causality, no resuming, no query language.
+ * The lower bound for a first sync. It reads documents from a socket, makes the puts that Ibid would make for them, and
+ * fsyncs once at the end. It has no causality, resuming or query language.
  */
 final class RawReceiver {
 
@@ -29,7 +29,7 @@ final class RawReceiver {
 
     private RawReceiver() {}
 
-    /** Gives nanoseconds from the dialling to the sync. */
+    /** Returns the nanoseconds from dialing to the fsync. */
     static long receive(Path folder, int port, int documents, PutSizes sizes) throws IOException, RocksDBException {
         Files.createDirectories(folder);
         try (Options options = new Options()
@@ -63,7 +63,7 @@ final class RawReceiver {
         batch.put(sizes.changeKey(1, id), sizes.changeValue());
     }
 
-    /** What {@link RawStream} sends for one document. */
+    /** Writes one document as {@link RawStream} sends it. */
     static void write(java.io.DataOutputStream out, String id, String json) throws IOException {
         out.writeUTF(id);
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The sending end of the reference: writes documents to whoever connects, as fast as the socket takes them. */
+/** The sending end of the reference, which writes documents to each client as fast as the socket accepts them. */
 final class RawStream implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -26,7 +26,7 @@ final class RawStream implements AutoCloseable {
         this(documents.size(), new Given(documents));
     }
 
-    /** @param next makes so many more documents, at most a few thousand at once */
+    /** @param next generates the given number of further documents, at most a few thousand at once */
     RawStream(int documents, IntFunction<List<Document>> next) throws IOException {
         server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         thread = Thread.ofPlatform().daemon().name("bench-raw").start(() -> send(documents, next));
@@ -36,7 +36,7 @@ final class RawStream implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** Documents that are there already, one part after another. */
+    /** Supplies existing documents, one batch after another. */
     private static final class Given implements IntFunction<List<Document>> {
         private final List<Document> documents;
         private int at;

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving end, a process of its own: does what it reads on stdin, line by line, and responds to each with one
- * line on stdout. Ends with its stdin, so it does not outlive the process that started it.
+ * The receiving process. It executes each line of stdin as a command, and responds with one line on stdout. It ends
+ * with its stdin, so it does not outlive the process that started it.
  */
 final class Receiver {
 
@@ -105,7 +105,7 @@ final class Receiver {
         return "ok";
     }
 
-    /** From the dialling to the last document; then the commits and syncs that this took. */
+    /** Returns the time from dialing to the last document, and the number of commits and fsyncs in that time. */
     private String sync(int documents) throws InterruptedException {
         long start = System.nanoTime();
         start();
@@ -137,7 +137,7 @@ final class Receiver {
         return "ok";
     }
 
-    /** One observer for each document; reports each value and when it came. */
+    /** Registers one observer for each document, which reports each value and its arrival time. */
     private String observe(String[] ids) {
         for (String id : ids) {
             Observer observer = database()

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A {@link Receiver}, usually with 256 MiB of heap, as its starter sees it. Confined to one thread. */
+/** The parent's handle on a {@link Receiver}, which usually has 256 MiB of heap. Confined to one thread. */
 final class ReceiverProcess implements AutoCloseable {
 
     private static final String HEAP = "-Xmx256m";
@@ -25,7 +25,7 @@ final class ReceiverProcess implements AutoCloseable {
         jvm = new ChildJvm(Receiver.class, List.of(heap));
     }
 
-    /** What a sync has cost: nanoseconds from the dialling to the last document, commits and syncs of the receiver. */
+    /** The cost of a sync: the nanoseconds from dialing to the last document, and the receiver's commits and fsyncs. */
     record Synced(long nanos, long commits, long syncs) {}
 
     /** Opens a database in the folder, with one subscription for all orders. */
@@ -34,9 +34,9 @@ final class ReceiverProcess implements AutoCloseable {
     }
 
     /**
-     * Dials, and waits until so many documents are visible.
+     * Dials, and waits until the given number of documents is visible.
      *
-     * @throws BenchmarkFailure when a commit was acknowledged without an fsync of its own
+     * @throws BenchmarkFailure if a commit was acknowledged without an fsync of its own
      */
     Synced sync(int documents) {
         String[] words = call("sync " + documents);
@@ -65,7 +65,7 @@ final class ReceiverProcess implements AutoCloseable {
         }
     }
 
-    /** What an observer has received, and when by the receiver's clock. */
+    /** A value that an observer has received, and its arrival time by the receiver's clock. */
     record Saw(long value, long nanos) {}
 
     /** Waits for the next report of an observer. */
@@ -79,7 +79,7 @@ final class ReceiverProcess implements AutoCloseable {
         Folders.delete(folder);
     }
 
-    /** The reference: reads the same documents from a socket and puts them into RocksDB; gives nanoseconds. */
+    /** Runs the reference, which reads the same documents from a socket into RocksDB, and returns the nanoseconds. */
     long raw(Path folder, int port, int documents, PutSizes sizes) throws IOException {
         String[] words = call("raw " + folder + " " + port + " " + documents + " " + sizes.documentKeyBytes() + " "
                 + sizes.documentValueBytes() + " " + sizes.changeKeyBytes() + " " + sizes.changeValueBytes());
@@ -88,9 +88,9 @@ final class ReceiverProcess implements AutoCloseable {
     }
 
     /**
-     * Both processes must read one clock, else no time could be taken between them.
+     * Checks that both processes read the same clock, without which no time could be measured between them.
      *
-     * @throws BenchmarkFailure when they do not
+     * @throws BenchmarkFailure if they do not
      */
     void checkClock() {
         for (int i = 0; i < CLOCK_TRIES; i++) {

@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A peer with one subscription comes back in a new session, and nothing has happened: what TCP carries after the
- * greeting until both are silent, and how often it goes to and fro. The reference is what the two must send each other
- * at the very least: where each one stands in the other's history.
+ * Measures the TCP payload and the round trips when a peer with one subscription reconnects and nothing has changed,
+ * after the greeting and until both ends are silent. The reference is the minimum that the two must exchange: the
+ * position of each in the other's history.
  */
 record ReconnectBenchmark(String name, int documents) implements Benchmark {
 
-    /** A store id, a commit number, the check of its history; each way. */
+    /** A store id, a commit number and the checksum of its history, in each direction. */
     private static final double PLACES_BYTES = 2 * (16 + 3 + 4);
 
     private static final double BYTES_GOAL = 200;

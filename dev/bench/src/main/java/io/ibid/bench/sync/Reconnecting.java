@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A peer that has everything of a sender, behind a slow tap, and leaves and comes back. */
+/** A fully synced peer behind a slow tap, which disconnects and reconnects. */
 final class Reconnecting implements AutoCloseable {
 
     private static final long DELAY_MS = 50;
@@ -27,7 +27,7 @@ final class Reconnecting implements AutoCloseable {
         tap.awaitQuiet(3 * DELAY_MS);
     }
 
-    /** A new session, until it is silent; gives bytes. */
+    /** Runs a new session until it is silent, and returns its bytes. */
     double comeBack() throws IOException, InterruptedException {
         tap.clear();
         receiver.start();
@@ -37,7 +37,7 @@ final class Reconnecting implements AutoCloseable {
         return tap.bytes();
     }
 
-    /** Of the last {@link #comeBack}: a request and its response are one round trip. */
+    /** Returns the round trips of the last {@link #comeBack}. A request and its response are one round trip. */
     double roundTrips() {
         return frames.stream().mapToInt(Tap.Frame::turn).max().orElse(0) / 2.0;
     }

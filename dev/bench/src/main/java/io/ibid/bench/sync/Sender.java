@@ -70,17 +70,17 @@ final class Sender implements AutoCloseable {
         commits++;
     }
 
-    /** The ids of all documents, in the order in which they were made. */
+    /** Returns the ids of all documents, in the order of their creation. */
     List<String> ids() {
         return ids;
     }
 
-    /** All documents as JSON. */
+    /** Returns the size of all documents as JSON. */
     long jsonBytes() {
         return jsonBytes;
     }
 
-    /** {@code host:port} for peers. */
+    /** Returns the {@code host:port} for peers. */
     String address() {
         return database.sync().listening().getFirst();
     }

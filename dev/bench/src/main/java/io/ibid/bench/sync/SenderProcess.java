@@ -27,12 +27,12 @@ final class SenderProcess implements AutoCloseable {
         address = jvm.readLine();
     }
 
-    /** {@code host:port} for peers. */
+    /** Returns the {@code host:port} for peers. */
     String address() {
         return address;
     }
 
-    /** The process itself. */
+    /** Runs the sending process. */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         System.setOut(System.err); // a log may go there
@@ -45,7 +45,7 @@ final class SenderProcess implements AutoCloseable {
             database.sync().start(List.of("127.0.0.1:0"), List.of());
             out.println(database.sync().listening().getFirst());
             while (System.in.read() >= 0) {
-                // Whoever started this process closes its stdin when it is done.
+                // The parent process closes stdin when it is done.
             }
         }
     }

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Documents of about 225 bytes of JSON, made when they are asked for: always the same ones. */
+/** Generates documents of about 225 bytes of JSON on demand, always the same ones. */
 final class SmallDocuments {
     private static final long SEED = 42;
     private static final String[] PLACES = {"harbour", "market", "station", "airport", "old town", "university"};
 
     private final Random random = new Random(SEED);
 
-    /** So many more. */
+    /** Returns the next {@code count} documents. */
     List<Document> next(int count) {
         List<Document> documents = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

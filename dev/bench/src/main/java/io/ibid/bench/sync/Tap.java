@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wire tap between the two processes: passes every frame on after a delay and writes down its size, its direction and
- * its turn. It reads TCP's payload, so what it counts is what a network would carry. The greeting, one HELLO each way,
- * is not counted.
+ * A proxy between the two processes that forwards every frame after a delay, and records its size, its direction and
+ * its turn. It reads the TCP payload, so it counts the bytes that a network would carry. The greeting, one HELLO each
+ * way, is not counted.
  *
- * <p>The turn of a frame tells how many messages had to go to and fro before it: its sender had received the frames of
- * the turn before. A delay much longer than anybody's reaction makes that certain. Thread-safe.
+ * <p>A frame's turn is the number of one-way trips that had to precede it, including its own: its sender had received
+ * the frames of the previous turn. A delay much longer than either end's reaction time makes that certain. Thread-safe.
  */
 final class Tap implements AutoCloseable {
     private static final byte HELLO = 1;
@@ -37,7 +37,7 @@ final class Tap implements AutoCloseable {
     private final List<Socket> sockets = new ArrayList<>();
     private long lastFrameNs = System.nanoTime();
 
-    /** A frame that was passed on: whole size, and turn counted from 1 after the greeting. */
+    /** A forwarded frame, with its whole size, and its turn counted from 1 after the greeting. */
     record Frame(boolean isUp, int bytes, int turn) {}
 
     /**
@@ -62,17 +62,17 @@ final class Tap implements AutoCloseable {
         frames.clear();
     }
 
-    /** What was counted. */
+    /** Returns the recorded frames. */
     synchronized List<Frame> frames() {
         return List.copyOf(frames);
     }
 
-    /** Bytes that were counted, both ways. */
+    /** Returns the recorded bytes of both directions. */
     synchronized long bytes() {
         return frames.stream().mapToLong(Frame::bytes).sum();
     }
 
-    /** Waits until nothing has passed for so long. */
+    /** Waits until no frame has passed for {@code quietMs}. */
     void awaitQuiet(long quietMs) throws InterruptedException {
         long deadline = System.nanoTime() + QUIET_LIMIT_NS;
         while (silentMs() < quietMs && System.nanoTime() < deadline) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One field of one document is changed while a session is idle: everything that TCP carries for it, both ways, the
- * closing of the unit and its acknowledgement included. The first line is a document that was changed before in this
- * session, the second one that is new to it and must be named in full.
+ * Measures the TCP payload in both directions when one field of one document changes in an idle session, including the
+ * end of the unit and its acknowledgement. The first line is for a document that was changed before in this session.
+ * The second is for one that is new to the session, so that its id must be sent in full.
  */
 record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
 

@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One field is changed here; how long until an observer in the other process is notified? From the call of the
- * statement on, so both ends' fsyncs are in it. After each change there is a pause in which nothing is sent, so each is
- * the first one after a silence: nothing that gathers changes could gain here. The longer the silence, the colder the
- * caches of the processors, ours and the disk's driver's alike; the disk alone has its turn in the same silence.
+ * Measures the time from a statement that changes one field until an observer in the other process is notified,
+ * including the fsyncs of both ends. A pause without traffic follows each change, so batching cannot improve the
+ * result. A longer pause makes the processor's caches colder, for Ibid and for the disk's driver alike, so the disk
+ * alone is measured after the same pauses.
  *
- * @param pauseMsMax the longest pause, the mean is half of it
- * @param hasGoal whether the row is held to two fsyncs and a millisecond
+ * @param pauseMsMax the longest pause; the mean is half of it
+ * @param hasGoal whether the row has the goal of two fsyncs plus a millisecond
  */
 record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolean hasGoal) implements Benchmark {
 
     private static final int SLICES = 3;
     private static final int UPDATES = 20;
     private static final int OBSERVED = 20;
-    /** After 5,000 much of the code that runs once for each update had not met the second compiler yet. */
+    /** After 5,000 updates, much of the code that runs once per update had not yet reached the optimizing compiler. */
     private static final int WARM_UPDATES = 8_000;
 
     private static final double GOAL_DISK_SYNCS = 2;
@@ -58,7 +58,7 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
         }
     }
 
-    /** Goes through the rounds; values count up, so that each is seen once. */
+    /** Runs the rounds. The values count up, so that each is seen once. */
     private static final class Course {
         private final Sender sender;
         private final ReceiverProcess receiver;
@@ -75,14 +75,14 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             this.pauseMsMax = pauseMsMax;
         }
 
-        /** Both ends run compiled code afterwards, as they do in a database that is in use. */
+        /** Warms up both ends, so that they run compiled code, as in a database that is in use. */
         void warmUp() throws IOException {
             for (int i = 0; i < WARM_UPDATES; i++) {
                 update();
             }
         }
 
-        /** From the call of the statement until the observer is notified. Nanoseconds. */
+        /** Returns the nanoseconds from the call of the statement until the observer is notified. */
         private long update() throws IOException {
             value++;
             long start = System.nanoTime();
@@ -95,7 +95,10 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             return saw.nanos() - start;
         }
 
-        /** Milliseconds, the median of some updates. The disk alone has its turn between them, in the same silence. */
+        /**
+         * Returns the median milliseconds of several updates. The disk alone is measured between them, after the same
+         * pauses.
+         */
         double ours() throws IOException, InterruptedException {
             List<Long> nanos = new ArrayList<>();
             for (int i = 0; i < UPDATES; i++) {

@@ -1,7 +1,6 @@
 /**
- * What sync costs between two real processes: this one supplies, another one with 256 MiB of heap receives, both with
- * stores on disk, over a TCP connection of the loopback interface. Bytes are counted by a tap between the two, not by
- * either of them.
+ * The cost of sync between two processes, over TCP on loopback. This process sends, and another with 256 MiB of heap
+ * receives. Both have stores on disk. A tap between the two counts the bytes.
  */
 @NullMarked
 package io.ibid.bench.sync;

@@ -66,7 +66,7 @@ public final class WebBenchmark implements Benchmark {
         execute(project, "npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error", archive);
     }
 
-    /** Returns what a page needs to sync from the server. */
+    /** Fills the server, and returns the settings with which a page syncs from it. */
     private static Value fill(BenchServer server, int documents) {
         Documents.load(
                 documents,

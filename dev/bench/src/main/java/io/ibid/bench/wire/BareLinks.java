@@ -27,7 +27,7 @@ final class BareLinks implements AutoCloseable {
     private final CountDownLatch greeted;
     private final CountDownLatch closed;
 
-    /** What stands for one database: a loop of its own, which writes to the sockets. */
+    /** Stands in for one database, with a loop of its own that writes to the sockets. */
     private record End(ExecutorService loop, Transport transport) {
         static End open() {
             ExecutorService loop = Executors.newSingleThreadExecutor();
@@ -48,7 +48,7 @@ final class BareLinks implements AutoCloseable {
         }
     }
 
-    /** @param count from as many ends to one more */
+    /** @param count the number of ends that connect to one further end */
     BareLinks(int count) {
         closed = new CountDownLatch(2 * count);
         greeted = new CountDownLatch(2 * count);
@@ -91,12 +91,12 @@ final class BareLinks implements AutoCloseable {
         };
     }
 
-    /** Waits until all are there. */
+    /** Waits until all links are connected. */
     void await() throws InterruptedException {
         greeted.await();
     }
 
-    /** Ends the links. What stands for their databases stays. */
+    /** Closes the links, and keeps their ends. */
     void hangUp() throws InterruptedException {
         links.forEach(link -> link.close("measured"));
         closed.await();

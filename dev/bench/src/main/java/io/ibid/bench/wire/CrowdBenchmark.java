@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many small peers in memory on one server, which writes to the disk, all in this process: how many documents a second
- * arrive at them together when one after another is written at the server, until all have the last one. The reference
- * is a single peer.
+ * Measures how many documents per second arrive in total at many in-memory small peers, when their server writes one
+ * document after another to disk. All run in this process, and the time ends when every peer has the last document. The
+ * reference is a single peer.
  *
- * @param documents of a round
+ * @param documents the documents of a round
  */
 record CrowdBenchmark(String name, int peers, int documents) implements Benchmark {
     @Override

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The peers of a mesh take turns to insert the usual {@link Documents} of about 400 bytes, 50 a second, each in a
- * transaction of its own. The first row divides the bytes of all links, acknowledgements and digests included, by one
- * copy of the JSON for each other peer. The second compares them with those of a chain of as many peers, in which
- * nothing can arrive twice.
+ * Measures duplicate traffic in a mesh whose peers alternately insert the usual {@link Documents} of about 400 bytes,
+ * 50 per second, each in a transaction of its own. The first row divides the bytes of all links, including
+ * acknowledgements and digests, by one copy of the JSON for each other peer. The second compares them with those of a
+ * chain of as many peers, in which nothing can arrive twice.
  *
- * @param documents of the warm-up, in which the mesh learns which links it needs, and of each round
+ * @param documents the documents of each round, and of the warm-up in which the mesh learns which links it needs
  */
 record DuplicatesBenchmark(String name, int peers, int documents) implements Benchmark {
     private static final double RATIO_MAX = 1.1;

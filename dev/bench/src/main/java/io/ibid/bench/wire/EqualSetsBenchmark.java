@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two peers that have never met, but have the same documents from a third, or all but a few that only one of them has.
- * From the dialling until each knows that it has everything of the other. The bytes are those of the whole session,
- * greetings and presence included; what a query adds to them stands in {@code ReconcileTest}.
+ * Measures the first sync of two peers that have the same documents from a third peer, except for a few that only one
+ * of them has. The time runs from dialing until each knows that it has all documents of the other. The bytes are those
+ * of the whole session, including greetings and presence. {@code ReconcileTest} checks the bytes that a query adds.
  *
- * @param differences documents that only one of them has
+ * @param differences the number of documents that only one of them has
  */
 record EqualSetsBenchmark(String name, int documents, int differences) implements Benchmark {
     private static final double DOCUMENTS_PER_SECOND_MIN = 500_000;
@@ -71,7 +71,7 @@ record EqualSetsBenchmark(String name, int documents, int differences) implement
                 name, "8-to-16-bytes-each", each, DIFFERENCE_BYTES_FLOOR, "B/difference", Better.LOWER, null));
     }
 
-    /** Whether a peer knows that it has all of its remote peer's. */
+    /** Returns whether a peer knows that it has all documents of its remote peer. */
     private static boolean isComplete(OpenDatabase peer, OpenDatabase remote) {
         String link = "links.`" + remote.peerKey() + "`.state";
         return Peers.number(peer, "SELECT COUNT(*) AS n FROM system:sync_subscriptions WHERE " + link + " = 'complete'")

@@ -18,10 +18,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * One field of every one of the {@link NoiseDocuments} changes again and again: what the database takes on the disk
- * afterwards, compacted. The reference is what it took before.
+ * Measures the compacted size of the database on disk after one field of each of the {@link NoiseDocuments} has changed
+ * many times. The reference is its size before.
  *
- * @param updates of each document
+ * @param updates the updates of each document
  */
 record GrowthBenchmark(String name, int documents, int updates) implements Benchmark {
     private static final double RATIO_MAX = 1.2;
@@ -48,9 +48,9 @@ record GrowthBenchmark(String name, int documents, int updates) implements Bench
                 name, "before", after, before, "B/doc", Better.LOWER, ratio, ratio, ratio, RATIO_MAX, false));
     }
 
-    /** Bytes a document, once all that was replaced is gone. */
+    /** Returns the bytes per document after compaction. */
     private double compacted(Path folder) throws IOException {
-        // What waits in the log is written into tables when it is opened and closed again.
+        // Opening and closing the database flushes its log into tables.
         OpenDatabase.open(DatabaseOptions.peer(folder, "growth")).close();
         try (Options options = new Options().setCompressionType(CompressionType.NO_COMPRESSION);
                 RocksDB store =

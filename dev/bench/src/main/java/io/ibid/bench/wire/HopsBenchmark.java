@@ -21,19 +21,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One update at the end of a chain of peers, in memory: from the call of the statement until the observer at the other
- * end has it, half of them sooner.
+ * Measures the median time from an update at one end of a chain of in-memory peers until the observer at the other end
+ * has it.
  *
  * @param fewestHops each distance from this one on gets a row, with the distance after its name; the longest has the
  *     plain name
- * @param hops links of the chain
- * @param updates of a round
+ * @param hops the links of the chain
+ * @param updates the updates of a round
  */
 record HopsBenchmark(String name, int fewestHops, int hops, int updates) implements Benchmark {
     private static final double MILLIS_PER_HOP_MAX = 6;
     private static final long PAUSE_MS = 30;
 
-    /** What one observer has seen, and how long each update took to reach it. */
+    /** The values that one observer has seen, and how long each update took to reach it. */
     private record Station(BlockingQueue<Long> seen, List<Double> millis) {}
 
     @Override

@@ -11,17 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links
- * take that carry no session. The second line is all of it, with the link and its thread.
+ * Measures the heap that each end of an idle session keeps. The first line is the difference between the same databases
+ * connected and disconnected, minus the heap of as many links without a session. The second line includes the link and
+ * its thread.
  *
- * @param sessions remote peers of one peer
+ * @param sessions the number of remote peers of one peer
  */
 record IdleBenchmark(String name, int sessions) implements Benchmark {
     private static final double KIB_MAX = 4;
 
-    /**
-     * Ten seconds of silence, four until a session looks at its link, and four until a PING notifies the remote peer.
-     */
+    /** Ten seconds of silence, four until a session checks its link, and four until a PING notifies the remote peer. */
     private static final long DICTIONARIES_RESET_MS = 19_000;
 
     @Override

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes that each peer of a stable mesh receives while nobody writes, beside those of a pair with one link. They
- * are the frames of the links, without the headers of TCP and TLS, and without mDNS.
+ * Measures the bytes that each peer of a stable mesh receives while no peer writes, compared with a pair that has one
+ * link. It counts the frames of the links, without the headers of TCP and TLS, and without mDNS.
  *
  * @param windowMs the length of a round; a multiple of the keepalive interval
  */
@@ -40,8 +40,8 @@ record IdleBytesBenchmark(String name, int peers, long windowMs) implements Benc
     }
 
     /**
-     * Keepalives do not refresh the counters of {@code system:sync_peers}, but a change of the subscriptions does. One
-     * to a system collection is sent to nobody.
+     * Returns the bytes received. Keepalives do not refresh the counters of {@code system:sync_peers}, but a change of
+     * the subscriptions does. A subscription to a system collection is not sent to any peer.
      */
     private static long received(List<OpenDatabase> peers) throws InterruptedException {
         peers.forEach(peer -> peer.subscribe("SELECT * FROM system:sync_peers", Value.Struct.EMPTY)

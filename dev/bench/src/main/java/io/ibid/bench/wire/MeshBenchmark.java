@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Documents of 16 KiB of noise, beside which everything else that is sent counts little, are written one after another
- * in a ring of peers with a chord for every second one: how often a document travels, beside once to each other peer.
- * After a warm-up in which the mesh learns which of its links are needed.
+ * Measures how often a document is sent in a ring of peers in which every second peer has a chord, compared with once
+ * to each other peer. The documents are 16 KiB of noise, so that all other traffic is negligible. A warm-up lets the
+ * mesh learn which of its links are needed.
  *
- * @param units documents of the warm-up, and of each round
+ * @param units the documents of the warm-up, and of each round
  */
 record MeshBenchmark(String name, int peers, int units) implements Benchmark {
     private static final int CONTENT_BYTES = 16 << 10;

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a closed database takes on the disk for each of its {@link NoiseDocuments}. The reference is their JSON. */
+/** Measures the disk space of a closed database for each of its {@link NoiseDocuments}. The reference is their JSON. */
 record MetadataBenchmark(String name, int documents) implements Benchmark {
     private static final double RATIO_MAX = 1.35;
 
@@ -23,7 +23,7 @@ record MetadataBenchmark(String name, int documents) implements Benchmark {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(folder, "metadata"))) {
             jsonBytes = NoiseDocuments.insert(database, documents);
         }
-        // What waits in the log is written into tables when it is opened and closed again.
+        // Opening and closing the database flushes its log into tables.
         OpenDatabase.open(DatabaseOptions.peer(folder, "metadata")).close();
         double json = (double) jsonBytes / documents;
         double ours = (double) bytes(folder.resolve("ditto_store")) / documents;

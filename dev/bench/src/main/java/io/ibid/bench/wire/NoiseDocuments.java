@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 
-/** Documents of 500 bytes of JSON, most of it noise that nothing compresses, in ten fields. */
+/** Documents of 500 bytes of JSON in ten fields, most of it incompressible noise. */
 final class NoiseDocuments {
     private static final int FIELDS = 9;
     private static final int NOISE_BYTES = 30;
@@ -16,7 +16,7 @@ final class NoiseDocuments {
 
     private NoiseDocuments() {}
 
-    /** Inserts some, and gives the bytes of their JSON. */
+    /** Inserts documents, and returns the bytes of their JSON. */
     static long insert(OpenDatabase database, int documents) {
         Random random = new Random(5);
         long jsonBytes = 0;
@@ -43,7 +43,7 @@ final class NoiseDocuments {
         return document.build();
     }
 
-    /** What a field holds. */
+    /** Returns a random value for a field. */
     static String noise(Random random) {
         byte[] noise = new byte[NOISE_BYTES];
         random.nextBytes(noise);

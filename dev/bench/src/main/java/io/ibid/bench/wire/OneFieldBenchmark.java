@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Bursts of updates of one field with random values, each a transaction, to a document of its own: what the link
- * carries for each, both ways, with its share of CUTs, ACKs and CREDITs. The session knows the documents. The reference
- * is the value alone.
+ * Measures the bytes of a single-field update in both directions, including its share of CUTs, ACKs and CREDITs. The
+ * updates come in bursts, each with a random value, in its own transaction and to a different document. The session
+ * already knows the documents. The reference is the value alone.
  *
- * @param bursts of a round
+ * @param bursts the bursts of a round
  */
 record OneFieldBenchmark(String name, int bursts) implements Benchmark {
-    /** As many as a session gives numbers to, and no more. */
+    /** No more than fit into a session's dictionary of documents. */
     private static final int DOCUMENTS = 200;
 
     private static final int VALUE_BYTES = 9;
     private static final double EXTRA_BYTES_MAX = 48;
-    /** The rows are made anew a moment after something has changed. */
+    /** The status rows are rebuilt shortly after a change. */
     private static final long SHOWN_AFTER_MS = 200;
 
     @Override
@@ -49,7 +49,7 @@ record OneFieldBenchmark(String name, int bursts) implements Benchmark {
         return List.of(Figure.of(name, "value", bytes, VALUE_BYTES, "B", Better.LOWER, EXTRA_BYTES_MAX + VALUE_BYTES));
     }
 
-    /** Changes each document once, and waits until all of it has come. */
+    /** Changes each document once, and waits until all changes have arrived. */
     private static void burst(OpenDatabase author, OpenDatabase reader, Random random) throws InterruptedException {
         long last = 0;
         for (int i = 0; i < DOCUMENTS; i++) {

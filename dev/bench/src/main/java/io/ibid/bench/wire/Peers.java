@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Small peers in this process that all want the collection {@code c}, on loopback sockets. Confined to one thread. */
+/**
+ * Small peers in this process that all subscribe to the collection {@code c}, on loopback sockets. Confined to one
+ * thread.
+ */
 final class Peers implements AutoCloseable {
     private static final String DATABASE = "wire";
     private static final long LIMIT_NS = 120_000_000_000L;
@@ -29,12 +32,12 @@ final class Peers implements AutoCloseable {
 
     private final List<OpenDatabase> opened = new ArrayList<>();
 
-    /** A peer in memory that listens and keeps connections to these. */
+    /** Opens an in-memory peer that listens, and keeps connections to the given peers. */
     OpenDatabase open(OpenDatabase... remotes) {
         return wanting("SELECT * FROM c", remotes);
     }
 
-    /** Likewise, but one that wants something else. */
+    /** Like {@link #open}, with another subscription. */
     OpenDatabase wanting(String query, OpenDatabase... remotes) {
         OpenDatabase peer = start(DatabaseOptions.peer(null, DATABASE));
         peer.subscribe(query, Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
@@ -42,7 +45,7 @@ final class Peers implements AutoCloseable {
         return peer;
     }
 
-    /** Each peer keeps a connection to the one before it. */
+    /** Opens a chain, in which each peer keeps a connection to the one before it. */
     List<OpenDatabase> chain(int size) {
         List<OpenDatabase> chain = new ArrayList<>(List.of(open()));
         while (chain.size() < size) {
@@ -52,8 +55,8 @@ final class Peers implements AutoCloseable {
     }
 
     /**
-     * Peers that have all discovered each other. Returns once the connection rule has made one mesh of them, and leaves
-     * it alone. They join one by one, because this one process verifies every presence record once for each peer.
+     * Opens peers that have all discovered each other, and returns once the connection rule has formed one stable mesh.
+     * They join one by one, because this one process verifies every presence record once for each peer.
      */
     List<OpenDatabase> mesh(int size) throws InterruptedException {
         List<OpenDatabase> mesh = new ArrayList<>();
@@ -81,7 +84,7 @@ final class Peers implements AutoCloseable {
         throw new BenchmarkFailure("the mesh has not become stable within two minutes");
     }
 
-    /** A server, which writes to the disk and takes everything. */
+    /** Opens a server, which writes to disk and accepts every document. */
     OpenDatabase server(Path folder) {
         OpenDatabase server = start(DatabaseOptions.server(folder, DATABASE));
         server.sync().start(ANY_PORT, List.of());
@@ -94,7 +97,7 @@ final class Peers implements AutoCloseable {
         return peer;
     }
 
-    /** Keeps connections to these from now on, and to nobody else. */
+    /** Makes the peer keep connections to the given peers only. */
     static void connect(OpenDatabase peer, OpenDatabase... remotes) {
         peer.sync().change(ANY_PORT, addresses(remotes), failure -> {
             throw failure;
@@ -111,7 +114,7 @@ final class Peers implements AutoCloseable {
         peer.execute(statement, arguments, ExecuteOptions.FLEXIBLE).close();
     }
 
-    /** The first column of the first row, a whole number; negative when there is none. */
+    /** Returns the integer in the first column of the first row, or a negative number if there is none. */
     static long number(OpenDatabase peer, String query) {
         try (Execution execution = peer.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             var row = execution.next();
@@ -123,7 +126,7 @@ final class Peers implements AutoCloseable {
         return number(peer, "SELECT COUNT(*) AS n FROM c");
     }
 
-    /** Bytes that the links of a peer have carried to it. */
+    /** Returns the bytes that a peer has received on its links. */
     static long received(OpenDatabase peer) {
         return number(peer, "SELECT SUM(received) AS n FROM system:sync_peers");
     }
@@ -132,7 +135,7 @@ final class Peers implements AutoCloseable {
         return peers.stream().mapToLong(Peers::received).sum();
     }
 
-    /** Bytes that the links of a peer have carried, both ways. */
+    /** Returns the bytes that a peer has sent and received on its links. */
     static long carried(OpenDatabase peer) {
         return number(peer, "SELECT SUM(sent + received) AS n FROM system:sync_peers");
     }
@@ -155,7 +158,7 @@ final class Peers implements AutoCloseable {
         }
     }
 
-    /** Waits; gives nanoseconds. */
+    /** Waits for the condition, and returns the nanoseconds waited. */
     static long await(String what, BooleanSupplier condition) throws InterruptedException {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A peer comes back after changes in 1 % and in 10 % of the documents: the time for each change. The reference of the
- * second is the first: a cost that grows with the changes and not with the documents has a ratio of one or less.
+ * Measures the time per change when a peer reconnects after changes to 1 % and to 10 % of the documents. The first is
+ * the reference of the second, so a cost that grows with the changes and not with the documents has a ratio of one or
+ * less.
  */
 record ReturnBenchmark(String name, int documents) implements Benchmark {
     private static final long LOOK_NANOS = 20_000;
 
-    /** Until Java's compilers have seen enough of it. */
+    /** Enough for the JIT compilers to optimize the code. */
     private static final int WARM_UP_ROUNDS = 60;
 
     @Override

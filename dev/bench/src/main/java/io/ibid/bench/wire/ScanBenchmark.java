@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each
- * change that its remote peer had to look at.
+ * Measures a reconnect after many changes, of which only the last concerns the peer. The value is the time until that
+ * change arrives, divided by the number of changes that the remote peer had to scan.
  */
 record ScanBenchmark(String name, int documents) implements Benchmark {
     /** 100,000 changes a second. */

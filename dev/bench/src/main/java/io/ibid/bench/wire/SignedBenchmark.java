@@ -30,7 +30,7 @@ import java.util.function.ToDoubleFunction;
 record SignedBenchmark(String name, int documents) implements Benchmark {
     private static final String DATABASE = "wire";
 
-    /** For each document. */
+    /** The cost per document. */
     private record Cost(double micros, double bytes) {}
 
     private record Round(Cost first, Cost further, Cost relayed) {}

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Single updates through one link for some seconds, in memory, by as many threads as are of use: how many a second
- * arrive, until the last one is there. The reference is how many a second were written meanwhile.
+ * Measures how many single updates per second arrive through one link between in-memory peers, when several threads
+ * write for some seconds. The time ends when the last update has arrived. The reference is the rate at which they were
+ * written.
  *
- * @param seconds of a round
+ * @param seconds the length of a round
  */
 record SustainedBenchmark(String name, int writers, int seconds) implements Benchmark {
     private static final int DOCUMENTS = 1_000;

@@ -1,6 +1,6 @@
 /**
- * {@code ./ibid bench wire} and {@code mesh}: what the sync protocol costs in bytes, time, disk and memory, beside what
- * it is meant to cost.
+ * {@code ./ibid bench wire} and {@code mesh}, which measure the sync protocol's cost in bytes, time, disk and memory,
+ * and compare it with its goals.
  */
 @NullMarked
 package io.ibid.bench.wire;

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Checks two drivers against what {@link DittoRadio} promises. It needs no test framework, so it also runs in a virtual
- * machine.
+ * Checks two drivers against the contract of {@link DittoRadio}. It needs no test framework, so it also runs in a
+ * virtual machine.
  */
 public final class RadioContract {
     private static final int DIALS_MAX = 5;
@@ -48,7 +48,7 @@ public final class RadioContract {
         this.patience = patience;
     }
 
-    /** Throws at the first broken promise. */
+    /** Throws at the first violation of the contract. */
     public void check(Device first, Device second) throws Exception {
         try (Probe one = new Probe(first);
                 Probe other = new Probe(second)) {
@@ -190,7 +190,7 @@ public final class RadioContract {
         }
     }
 
-    /** An open radio, and what it has reported. */
+    /** An open radio, and the events that it has reported. */
     private final class Probe implements DittoRadio.Listener, AutoCloseable {
         final BlockingQueue<Sighting> sightings = new LinkedBlockingQueue<>();
         final BlockingQueue<DittoByteStream> accepted = new LinkedBlockingQueue<>();

@@ -40,7 +40,7 @@ public final class SimulatedAdapter implements DittoRadio.Driver {
         return opened;
     }
 
-    /** Cuts the links that no longer reach. */
+    /** Moves the adapter, and closes the links that are now out of range. */
     public void moveTo(double newX, double newY) {
         synchronized (air) {
             x = newX;
@@ -53,7 +53,7 @@ public final class SimulatedAdapter implements DittoRadio.Driver {
         setProblems(isOn ? List.of() : List.of(SWITCHED_OFF));
     }
 
-    /** Reports the problems, and suffers those that stop an adapter or its advertising. */
+    /** Reports the problems, and simulates the effect of those that stop an adapter or its advertising. */
     public void setProblems(List<Problem> present) {
         synchronized (air) {
             problems = List.copyOf(present);
@@ -75,7 +75,7 @@ public final class SimulatedAdapter implements DittoRadio.Driver {
         }
     }
 
-    /** The bytes of all streams so far, without retransmissions. */
+    /** Returns the bytes of all streams so far, without retransmissions. */
     public long sentBytes() {
         synchronized (air) {
             return sentBytes;
@@ -113,7 +113,7 @@ public final class SimulatedAdapter implements DittoRadio.Driver {
                 && other.isFreeOfProblemsUpTo(Problem.Kind.NO_SCAN_PERMISSION);
     }
 
-    /** The sender's radio, if its next advertisement arrives here. */
+    /** Returns the sender's radio if its next advertisement arrives here, otherwise null. */
     private @Nullable Radio hear(SimulatedAdapter sender) {
         Radio remote = sender.radio;
         boolean advertises = remote != null

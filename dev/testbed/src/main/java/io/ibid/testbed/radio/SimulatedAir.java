@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 public final class SimulatedAir implements AutoCloseable {
     /**
      * @param loss the share of advertisements that are missed, of dials that fail, and of packets that are sent again
-     * @param linksMax for each adapter
-     * @param bytesPerSecond what an adapter sends and receives on all its links together
+     * @param linksMax the maximum number of links of each adapter
+     * @param bytesPerSecond the rate at which an adapter sends and receives on all its links together
      */
     public record Physics(
             double rangeMetres, double loss, int linksMax, int bytesPerSecond, int advertisingIntervalMs) {
