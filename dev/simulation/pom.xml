@@ -16,7 +16,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-runtime</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -37,6 +37,9 @@ import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.login.LoginHost;
+import io.ibid.runtime.login.Logins;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.network.Air;
 import io.ibid.simulation.network.Antenna;
@@ -62,7 +65,7 @@ public final class SimulatedPeer {
     public static final long WALL_START_MS = 1_750_000_000_000L;
 
     /** This heap is so small that caches evict, and that staging and transactions spill. */
-    private static final long HEAP_BYTES = 1 << 20;
+    static final long HEAP_BYTES = 1 << 20;
 
     private final VirtualTime time;
     private final SimulatedNetwork network;
@@ -84,6 +87,10 @@ public final class SimulatedPeer {
     private SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
     private @Nullable Antenna antenna;
+
+    /** Null unless the peer runs the engine, and logs in through it. */
+    private @Nullable SimulatedApp app;
+
     /** The limit of staged changes. A change takes effect at the next start. */
     public long stagingBytesMax = 8L << 30;
 
@@ -249,6 +256,9 @@ public final class SimulatedPeer {
     }
 
     private void leaveDisk(boolean isPowerCut) {
+        if (app != null) {
+            app.onDied();
+        }
         blobs.died(isPowerCut);
         disk = isPowerCut ? disk.cutPower() : disk.reopen();
     }
@@ -274,17 +284,30 @@ public final class SimulatedPeer {
         withoutLogin = permissions;
     }
 
-    /** Logs in, at once if the process runs, and keeps the login across restarts. */
+    /** Lets the peer run the engine, and log in through this app. Call it before the first start. */
+    public void install(SimulatedApp installed) {
+        app = installed;
+    }
+
+    /**
+     * Hands a grant directly to the core of a peer without an app, at once if the process runs, and again after each
+     * restart.
+     */
     public void logIn(Grant next) {
-        grant = next;
+        setGrant(next);
         if (process != null) {
-            if (!process.hasAppliedUser()) {
-                process.appliedGrant = null;
-            }
             process.applyLogin();
         }
     }
 
+    private void setGrant(@Nullable Grant next) {
+        grant = next;
+        if (process != null && !process.hasAppliedUser()) {
+            process.appliedGrant = null;
+        }
+    }
+
+    /** Logs a peer without an app out. */
     public void logOut() {
         grant = null;
         if (process != null) {
@@ -345,6 +368,9 @@ public final class SimulatedPeer {
         private @Nullable IbidException loginFailure;
         private final MemoryStorage scratch = new MemoryStorage();
         private final Database database;
+
+        /** Null unless the peer has an app. */
+        private @Nullable Engine engine;
 
         private Process() {
             try {
@@ -414,7 +440,24 @@ public final class SimulatedPeer {
                 // Other runs have clocks that are hours apart, and must still converge, so they keep the default.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
             }
-            return new Database(env, new DatabaseConfig(identity, new Parameters(isServer, parameters), config));
+            return open(env, new DatabaseConfig(identity, new Parameters(isServer, parameters), config));
+        }
+
+        private Database open(Env env, DatabaseConfig config) {
+            if (app == null) {
+                return new Database(env, config);
+            }
+            LoginHost logins = app.loginHost(peerKey().toString(), this, offload(machine.syncUsMax()));
+            engine = new SimulatedHost(env, this::post, config, logins).engine();
+            return engine.database();
+        }
+
+        private void post(Runnable task) {
+            time.after(0, () -> {
+                if (up) {
+                    onLoop(task);
+                }
+            });
         }
 
         private void configure() {
@@ -422,7 +465,13 @@ public final class SimulatedPeer {
             if (isRegional) {
                 database.sync().actAsRegionalServer();
             }
-            applyLogin();
+            if (app != null && engine != null) {
+                Logins logins = engine.logins();
+                post(engine::start);
+                app.onStarted(logins, this, present -> onLoginsChanged(logins, present));
+            } else {
+                applyLogin();
+            }
             List<Interceptor> interceptors = new ArrayList<>(List.of(release.mask(), interceptor.get()));
             if (Ablation.current() != Ablation.NONE) {
                 interceptors.add(new InjectedFaults(this, database.writer()));
@@ -444,6 +493,15 @@ public final class SimulatedPeer {
             } else {
                 network.links(address, this).dial(target, dialler);
             }
+        }
+
+        private void onLoginsChanged(Logins logins, @Nullable Grant present) {
+            setGrant(present);
+            logins.whenApplied(failure -> {
+                if (failure == null && Objects.equals(present, grant)) {
+                    appliedGrant = present;
+                }
+            });
         }
 
         private void applyLogin() {

@@ -11,6 +11,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedApp;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.Simulation;
@@ -24,9 +25,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +73,12 @@ public final class ShopDay {
     private final List<AttachmentId> photos = new ArrayList<>();
     private final BitSet loggedOut = new BitSet();
 
+    /** The app of each device, by the device's number. */
+    private final Map<Integer, SimulatedApp> apps = new TreeMap<>();
+
+    /** The user of each grant, by the time at which the grant was issued. */
+    private final Map<Long, User> users = new TreeMap<>();
+
     /** The clock of the certificate authority, which never repeats a time. */
     private long authorityMs;
 
@@ -93,7 +104,17 @@ public final class ShopDay {
     public void open() {
         simulation.peers().forEach(peer -> peer.requiresLogins = true);
         server().logIn(Grant.SERVER);
-        devices().forEach(device -> logIn(device, new User(pick(USERS), anyRights()), false));
+        for (SimulatedPeer device : devices()) {
+            SimulatedApp app = new SimulatedApp(
+                    random.split(),
+                    grant -> onLogin(device, userOf(grant)),
+                    grant -> issue(device, userOf(grant), random.nextBoolean()));
+            apps.put(device.number(), app);
+            device.install(app);
+            User first = new User(pick(USERS), anyRights());
+            oracle.loggedIn(device.number(), first);
+            logIn(device, first, false);
+        }
     }
 
     /** Sets up a new process as the server and the SDK do. */
@@ -171,22 +192,51 @@ public final class ShopDay {
         photos.forEach(database.attachments()::discard);
     }
 
+    /** Begins a login. The device keeps its former user until the login has succeeded. */
     private void logIn(SimulatedPeer device, User user, boolean expires) {
+        loggedOut.clear(device.number());
+        appOf(device).logIn(issue(device, user, expires));
+    }
+
+    private Grant issue(SimulatedPeer device, User user, boolean expires) {
         long nowMs = authorityNowMs();
         long expiresAtMs = expires ? nowMs + random.nextLong(LOGIN_MS_MAX) : Grant.NEVER;
         simulation.trace(device.address(), "log in", user + (expires ? " for " + (expiresAtMs - nowMs) + " ms" : ""));
-        loggedOut.clear(device.number());
+        users.put(nowMs, user);
+        return new Grant(
+                user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs);
+    }
+
+    private User userOf(Grant grant) {
+        return Objects.requireNonNull(users.get(grant.issuedAtMs()));
+    }
+
+    private SimulatedApp appOf(SimulatedPeer device) {
+        return Objects.requireNonNull(apps.get(device.number()));
+    }
+
+    /** Runs when the device begins to use a login. Its links then show the new one, as those of a transport do. */
+    private void onLogin(SimulatedPeer device, User user) {
+        simulation.trace(device.address(), "logged in", user);
         oracle.loggedIn(device.number(), user);
-        device.logIn(new Grant(
-                user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
         simulation.network().renewed(device.address());
+    }
+
+    /** Logs each of the devices in with a lasting login, and waits until all of them use it. */
+    private void logInAll(List<SimulatedPeer> devices, UnaryOperator<User> nextUser) {
+        devices.forEach(device -> logIn(device, nextUser.apply(guarantees.user(device.number())), false));
+        await(() -> devices.stream()
+                .filter(device -> !appOf(device).isSettled())
+                .map(device -> new Violation("I15", device.address() + " has not finished logging in"))
+                .findFirst()
+                .orElse(null));
     }
 
     private void logOut(SimulatedPeer device) {
         simulation.trace(device.address(), "log out", "");
         loggedOut.set(device.number());
         closeLinks(device);
-        device.logOut();
+        appOf(device).logOut();
     }
 
     /** Closes the links that have presented the former login, as a transport does. */
@@ -262,7 +312,7 @@ public final class ShopDay {
 
     /** Gives every device a login for its last user that never expires. Call it when the faults have ended. */
     public void renewAll() {
-        devices().forEach(device -> logIn(device, guarantees.user(device.number()), false));
+        logInAll(devices(), user -> user);
     }
 
     /**
@@ -282,7 +332,7 @@ public final class ShopDay {
             List<SimulatedPeer> waiting = devices().stream()
                     .filter(device -> oracle.hasLeftovers(device, name))
                     .toList();
-            waiting.forEach(device -> logIn(device, new User(name, Rights.UNRESTRICTED), false));
+            logInAll(waiting, user -> new User(name, Rights.UNRESTRICTED));
             await(oracle::undelivered);
             await(() -> oracle.retained(waiting));
         }
@@ -294,8 +344,7 @@ public final class ShopDay {
         List<SimulatedPeer> restricted = devices().stream()
                 .filter(device -> guarantees.user(device.number()).rights() != Rights.UNRESTRICTED)
                 .toList();
-        restricted.forEach(device ->
-                logIn(device, new User(guarantees.user(device.number()).name(), Rights.UNRESTRICTED), false));
+        logInAll(restricted, user -> new User(user.name(), Rights.UNRESTRICTED));
         return !restricted.isEmpty();
     }
 

@@ -1,10 +1,8 @@
-package io.ibid.web.device;
+package io.ibid.runtime.sync;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.runtime.radio.RadioStatus;
-import io.ibid.runtime.sync.LanStatus;
-import io.ibid.runtime.sync.SyncState;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

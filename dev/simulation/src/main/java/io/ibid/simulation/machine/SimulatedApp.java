@@ -1,0 +1,188 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Offload;
+import io.ibid.core.env.Timers;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.ExpirationHandler;
+import io.ibid.runtime.login.LoginHost;
+import io.ibid.runtime.login.LoginOutcome;
+import io.ibid.runtime.login.LoginStore;
+import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The app of a shop's device, which logs in through the runtime's {@link Logins} as an SDK does. It repeats a login
+ * that fails, and after a restart it repeats the login or logout that a crash has interrupted. The app and the file of
+ * its logins outlive the device's processes. One thread.
+ */
+public final class SimulatedApp {
+    static final ServerAddress SERVER = ServerAddress.parse("https://shop.test");
+
+    private static final long RETRY_MS = 100;
+
+    /** One in so many writes of the logins' file fails. */
+    private static final int WRITES_PER_FAILURE = 8;
+
+    private final SplittableRandom random;
+    private final Consumer<Grant> onLogin;
+    private final UnaryOperator<Grant> renewal;
+    private final LoginFile file = new LoginFile();
+
+    /** The login that the user has asked for last; null after a logout. */
+    private @Nullable Grant wanted;
+
+    /** Null while the device has no process. */
+    private @Nullable Running running;
+
+    /**
+     * @param onLogin gets each grant that the device begins to use, also a kept one after a restart
+     * @param renewal returns the grant that replaces one whose lifetime is half over
+     */
+    public SimulatedApp(SplittableRandom random, Consumer<Grant> onLogin, UnaryOperator<Grant> renewal) {
+        this.random = random;
+        this.onLogin = onLogin;
+        this.renewal = renewal;
+    }
+
+    /** Begins a login that yields this grant, in place of any login in flight. */
+    public void logIn(Grant grant) {
+        wanted = grant;
+        if (running != null) {
+            running.reconcile();
+        }
+    }
+
+    public void logOut() {
+        wanted = null;
+        if (running != null) {
+            running.reconcile();
+        }
+    }
+
+    /** Returns whether the device runs, and uses the login that was asked for last. */
+    public boolean isSettled() {
+        return running != null && Objects.equals(running.present, wanted);
+    }
+
+    LoginHost loginHost(String peerKey, Timers timers, Offload offload) {
+        return new LoginHost(
+                peerKey,
+                challenge -> challenge,
+                SimulatedLoginService::readCredential,
+                file,
+                new SimulatedLoginService(timers, random),
+                offload);
+    }
+
+    /** @param onChanged gets the present grant, or null, whenever the logins may have changed */
+    void onStarted(Logins logins, Timers timers, Consumer<@Nullable Grant> onChanged) {
+        Running started = new Running(logins, timers);
+        running = started;
+        logins.whenChanged(() -> started.onChanged(onChanged));
+        logins.handlers(SERVER).add(started);
+        started.reconcile();
+        logins.setDialled(List.of(SERVER.toString()));
+    }
+
+    void onDied() {
+        running = null;
+    }
+
+    /** The app during one process. */
+    private final class Running implements ExpirationHandler {
+        private final Logins logins;
+        private final Timers timers;
+        private @Nullable Grant present;
+        private Runnable discardAttempt = () -> {};
+        private Timers.Timer retry = () -> {};
+
+        Running(Logins logins, Timers timers) {
+            this.logins = logins;
+            this.timers = timers;
+        }
+
+        void onChanged(Consumer<@Nullable Grant> listener) {
+            ServerLogin login = logins.view().identifying();
+            Grant before = present;
+            present = login == null
+                    ? null
+                    : Objects.requireNonNull(login.certified()).grant();
+            listener.accept(present);
+            if (present != null && !present.equals(before)) {
+                onLogin.accept(present);
+            }
+        }
+
+        /** Logs in or out, unless the device uses the wanted login already. */
+        void reconcile() {
+            discardAttempt.run();
+            retry.cancel();
+            if (wanted == null && present != null) {
+                logins.logOut(SERVER, () -> {});
+            } else if (wanted != null && !wanted.equals(present)) {
+                Grant asked = wanted;
+                discardAttempt = logins.logIn(SERVER, SimulatedLoginService.secretFor(asked), null, outcome -> {
+                    if (outcome instanceof LoginOutcome.Failed && asked.equals(wanted)) {
+                        retry = timers.after(RETRY_MS, this::reconcile);
+                    }
+                });
+            }
+        }
+
+        /** Ignores every other call, so that some logins expire. */
+        @Override
+        public Runnable call(Duration left, Runnable done) {
+            if (present != null && present.equals(wanted) && random.nextBoolean()) {
+                logIn(renewal.apply(present));
+            }
+            done.run();
+            return () -> {};
+        }
+
+        @Override
+        public String name() {
+            return "of the simulated app";
+        }
+
+        @Override
+        public String resultName() {
+            return "call";
+        }
+    }
+
+    private final class LoginFile implements LoginStore {
+        private byte @Nullable [] content;
+
+        @Override
+        public byte @Nullable [] read() {
+            return content;
+        }
+
+        @Override
+        public void write(byte[] next) throws IOException {
+            if (random.nextInt(WRITES_PER_FAILURE) == 0) {
+                throw new IOException("input/output error");
+            }
+            content = next;
+        }
+
+        @Override
+        public void delete() {
+            content = null;
+        }
+
+        @Override
+        public String toString() {
+            return "the simulated file of logins";
+        }
+    }
+}

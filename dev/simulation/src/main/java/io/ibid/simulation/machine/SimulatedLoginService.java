@@ -1,0 +1,110 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginCredential;
+import io.ibid.runtime.login.LoginHttp;
+import io.ibid.runtime.login.Logins;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responds to a device's login requests after a delay, and drops some. A token is the encoded grant that the login
+ * yields. The service is independent of the server and the network, so users also change while sync is cut off.
+ */
+record SimulatedLoginService(Timers timers, SplittableRandom random) implements LoginHttp {
+    private static final int DELAY_MS_MAX = 30;
+    private static final int REQUESTS_PER_FAILURE = 12;
+
+    /** A grant that the {@link SimulatedAuthority} has issued. */
+    private record Credential(Grant grant) implements LoginCredential {
+        @Override
+        public @Nullable LoginCredential successor() {
+            return null;
+        }
+
+        @Override
+        public @Nullable Attestation attestation() {
+            return null;
+        }
+
+        @Override
+        public PeerKey authorityKey() {
+            return SimulatedAuthority.KEY;
+        }
+
+        @Override
+        public Value.Struct.Builder addTo(Value.Struct.Builder fields) {
+            return fields.put("grant", Value.of(encode(grant)));
+        }
+    }
+
+    static Logins.Secret secretFor(Grant grant) {
+        return new Logins.Secret("shop", encode(grant));
+    }
+
+    static LoginCredential readCredential(Value.Struct fields) {
+        return new Credential(decode(fields.get("grant")));
+    }
+
+    private static String encode(Grant grant) {
+        return Base64.getEncoder().encodeToString(grant.encode());
+    }
+
+    private static Grant decode(Value base64) {
+        return Grant.decode(Base64.getDecoder().decode(((Value.Text) base64).value()));
+    }
+
+    @Override
+    public Connection open(ServerAddress server) {
+        return new Connection() {
+            private Timers.Timer pending = () -> {};
+
+            @Override
+            public void send(URI uri, @Nullable String json, Listener listener) {
+                pending = timers.after(random.nextInt(DELAY_MS_MAX), () -> respond(json, listener));
+            }
+
+            @Override
+            public void close() {
+                pending.cancel();
+            }
+        };
+    }
+
+    private void respond(@Nullable String json, Listener listener) {
+        if (random.nextInt(REQUESTS_PER_FAILURE) == 0) {
+            listener.onFailure(new ConnectionFailure(ConnectionFailure.Kind.CLOSED, "the connection was reset"));
+            return;
+        }
+        Value.Struct response = json == null
+                ? Value.Struct.EMPTY.with("challenge", Value.of("challenge"))
+                : acceptance(((Value.Struct) Json.parse(json)).get("token"));
+        listener.onBytes(Json.write(response).getBytes(StandardCharsets.UTF_8));
+        listener.onComplete(200);
+    }
+
+    private static Value.Struct acceptance(Value token) {
+        Grant grant = decode(token);
+        return Value.Struct.builder()
+                .put("expirationSeconds", Value.of((grant.expiresAtMs() - grant.issuedAtMs()) / 1_000 + 1))
+                .put("grant", token)
+                .put("jwt", token)
+                .put("userID", Value.of(grant.userId()))
+                .build();
+    }
+
+    @Override
+    public void setRoutingHint(long hint) {
+        throw new AssertionError("the simulator has no load balancer");
+    }
+}
