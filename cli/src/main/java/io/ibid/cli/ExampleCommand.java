@@ -24,7 +24,7 @@ final class ExampleCommand implements Callable<Integer> {
     private String name;
 
     @Parameters(index = "1..*", arity = "0..*", paramLabel = "ARGUMENT", description = "What its page says.")
-    @SuppressWarnings("UnusedVariable") // they are the example's, and this command runs none
+    @SuppressWarnings("UnusedVariable") // the arguments belong to the example, which the launcher runs
     private List<String> arguments = new ArrayList<>();
 
     @Override

@@ -125,7 +125,7 @@ public final class Main implements Runnable {
             int code = commandLine().setOut(out).setErr(err).execute(arguments);
             out.flush();
             return code;
-        } catch (OutputFailure failure) { // at the last lines
+        } catch (OutputFailure failure) { // the final flush failed
             return failure.report(err);
         } finally {
             err.flush();
@@ -177,7 +177,7 @@ public final class Main implements Runnable {
         }
         try {
             return new CommandLine.RunLast().execute(parsed);
-        } catch (OutputFailure failure) { // at a help, which is no command
+        } catch (OutputFailure failure) { // printing the help failed, outside any command
             return failure.report(parsed.commandSpec().commandLine().getErr());
         }
     }

@@ -149,7 +149,7 @@ final class YamlFile {
         String nearest = NearestName.typo(meant, keys.keySet());
         nearest = nearest.isEmpty() ? NearestName.resembling(meant, keys.keySet()) : nearest;
         nearest = nearest.isEmpty() ? NearestName.of(meant, keys.keySet()) : nearest;
-        String shown = name.split("[=:]", 2)[0]; // what follows is a value
+        String shown = name.split("[=:]", 2)[0]; // the rest is a value, which may be a secret
         throw rejection(entry.getKeyNode(), "unknown key '" + shown + "'; the nearest known key is '" + nearest + "'");
     }
 

@@ -146,7 +146,7 @@ public final class Cable implements AutoCloseable {
         sockets.add(far);
         try {
             far.connect(farEnd, 5_000);
-            if (cut) { // while this one was being plugged in
+            if (cut) { // the cable was cut while this connection was being opened
                 throw new IOException("the cable was cut");
             }
             near.setTcpNoDelay(true);
@@ -172,7 +172,7 @@ public final class Cable implements AutoCloseable {
                 length = in.read(buffer);
             }
             end(from, to);
-        } catch (IOException e) { // one side broke or the cable was cut: the other side learns it the same way
+        } catch (IOException e) { // one side has failed, or the cable was cut; the other side sees a closed connection
             end(from, to);
         }
     }

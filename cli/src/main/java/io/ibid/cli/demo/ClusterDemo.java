@@ -84,7 +84,7 @@ public final class ClusterDemo {
                 stay.run();
             }
         } catch (RuntimeException e) {
-            Thread.sleep(200); // Ctrl-C reaches the children first, and their end is then no failure
+            Thread.sleep(200); // Ctrl-C reaches the child processes first, and their exit is then no failure
             if (closed.compareAndSet(false, true)) {
                 killAll();
                 throw e;

@@ -78,7 +78,7 @@ final class ShellCompleter implements Completer {
             case ".fields" -> addAll(candidates, vocabulary.collections(), "collections");
             case ".format" -> addAll(candidates, List.of("table", "json"), "formats");
             case ".unset" -> addAll(candidates, session.parameters().keySet(), "parameters");
-            default -> {} // takes nothing that is known
+            default -> {} // the command has no arguments that can be completed
         }
     }
 

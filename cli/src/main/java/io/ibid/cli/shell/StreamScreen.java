@@ -51,7 +51,7 @@ record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Sc
                     out.println("(" + state.summary() + ")");
                 }
                 out.flush();
-            } catch (OutputFailure failure) { // for whoever waits, not for the thread that has the news
+            } catch (OutputFailure failure) { // the waiting thread reports it, and not the thread that delivers updates
                 unwritten = failure;
                 end();
             }

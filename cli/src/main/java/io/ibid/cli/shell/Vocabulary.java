@@ -120,7 +120,7 @@ final class Vocabulary {
                         .filter(word -> Printable.line(word).equals(word))
                         .toList();
             } catch (IbidException | CommandFailure unavailable) {
-                words = List.of(); // whoever runs a statement is told; a key that was pressed is no place for it
+                words = List.of(); // completion stays silent; the next statement reports the failure
             }
             kept = new Kept(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KEPT_MS), words);
             keptByQuery.put(name, kept);

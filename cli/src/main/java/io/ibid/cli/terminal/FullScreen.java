@@ -22,7 +22,7 @@ import org.jline.utils.InfoCmp.Capability;
  * resized. Closing restores the previous content of the screen. Thread-safe.
  */
 public final class FullScreen implements AutoCloseable {
-    private static final int END_OF_TEXT = 3; // Ctrl-C where the terminal makes no signal of it
+    private static final int END_OF_TEXT = 3; // Ctrl-C on a terminal that sends no signal for it
     private static final int END_OF_INPUT = 4;
     private static final int ESCAPE = 27;
     private static final int COLUMNS_UNKNOWN = 80;

@@ -80,7 +80,7 @@ final class BatchWriter implements AutoCloseable {
         }
         HeldContent content = client.addAttachment(attachment.content());
         if (content != null && IMPORT_BATCH_DOCUMENTS.isReachedBy(held.size() - heldForBatch)) {
-            content.close(); // so many without a document are not all remembered
+            content.close(); // too many attachments are waiting for their documents to hold them all
         } else if (content != null) {
             held.add(content);
         }

@@ -78,7 +78,7 @@ final class ClusterHealth {
                 }
             } catch (IbidException e) {
                 if (KafkaErrors.isOutage(e)) {
-                    return; // checkKafka reports it
+                    return; // checkKafka reports the outage
                 }
                 // A halt has a warning of its own, which ends with the recovery.
                 ControlState state = catalog.state();

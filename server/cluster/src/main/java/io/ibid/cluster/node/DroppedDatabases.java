@@ -69,7 +69,9 @@ final class DroppedDatabases {
             topics.forEach(connection.objects()::drop);
             connection.topics().delete(topics);
         } catch (IbidException e) {
-            LOG.warn("What is left of a dropped database will be deleted later: {}", e.getMessage());
+            LOG.warn(
+                    "Deleting a dropped database's topics failed, and will be retried, at the latest when a server starts: {}",
+                    e.getMessage());
         }
     }
 }

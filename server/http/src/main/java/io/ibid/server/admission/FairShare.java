@@ -214,7 +214,7 @@ final class FairShare {
             synchronized (FairShare.this) {
                 wasWaiting = waiting.remove(client, this);
             }
-            shrink(0); // it may have held up a smaller claim
+            shrink(0); // this claim may have blocked a smaller one
             return wasWaiting;
         }
 

@@ -68,7 +68,7 @@ final class WriteScheduler {
         if (gate.isUnused()) {
             gates.remove(credential);
         } else if (gate.writes == 0) {
-            gates.values().removeIf(Gate::isUnused); // those whose pause has ended since
+            gates.values().removeIf(Gate::isUnused); // removes the gates whose pause has ended
         }
     }
 

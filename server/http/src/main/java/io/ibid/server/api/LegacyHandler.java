@@ -53,7 +53,7 @@ public final class LegacyHandler {
         requests.serve(exchange, false, (body, job) -> {
             try (ParsedBody parsed = job.parse(body)) {
                 return route.apply(LegacyFields.ofBody(parsed.value()), job);
-            } catch (Throwable e) { // the pool thread lives on
+            } catch (Throwable e) { // the pool's thread must survive
                 return LegacyResponse.failed(failures.apply(Failure.of(e, job.deadline())));
             }
         });

@@ -66,7 +66,7 @@ final class LiveResponses implements AutoCloseable {
                     renewed(job).terms().options(),
                     new Encoder(job)));
             return awaitFirst(job);
-        } catch (Throwable e) { // the pool thread lives on
+        } catch (Throwable e) { // the pool's thread must survive
             QueryType type =
                     request == null ? QueryType.UNKNOWN : job.database().typeOf(request.statement());
             return ApiResponse.failed(type, Failure.of(e, job.deadline()));

@@ -63,7 +63,7 @@ public final class ServedOpenDatabase implements ServedDatabase {
     static QueryType typeOfText(String statement) {
         try {
             return StatementThread.prepare(statement, () -> type(Statement.kindOf(statement)));
-        } catch (IbidException e) { // the error that the client gets says it
+        } catch (IbidException e) { // the client's error response reports the failure
             return QueryType.UNKNOWN;
         }
     }

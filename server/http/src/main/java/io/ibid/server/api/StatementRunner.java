@@ -39,7 +39,7 @@ final class StatementRunner {
             ApiResponse response = response(outcome, job);
             audit.onFinished(request.statement(), null);
             return response;
-        } catch (Throwable e) { // the pool thread lives on; errors of the virtual machine reach the log and the client
+        } catch (Throwable e) { // the pool's thread must survive; errors of the JVM reach the log and the client
             QueryType type = e instanceof IbidException || e instanceof Rejection
                     ? job.database().typeOf(request.statement())
                     : QueryType.UNKNOWN;

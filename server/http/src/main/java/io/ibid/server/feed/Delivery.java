@@ -173,7 +173,7 @@ final class Delivery {
             reportDrops(outbox);
             boolean isBackfilling = outbox.backfill() != null;
             if (isBackfilling) {
-                storePosition(); // makes space for the next step
+                storePosition(); // frees disk space for the next step
                 store.backfill(feed);
             }
             FeedSet.Events pending = store.events(feed, delivered);

@@ -99,7 +99,7 @@ final class CborFormat implements Format {
     }
 
     @Override
-    public void closeList(Consumer<byte[]> pieces) {} // the head has the length
+    public void closeList(Consumer<byte[]> pieces) {} // the list's header has its length, so no end marker is needed
 
     private static Value error(@Nullable Failure failure) {
         return failure == null

@@ -91,7 +91,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 .connectionOptions(connections.watching(
                         SocketOptions.builder().tcpNoDelay(true).build()))
                 .shutdownHook(false)
-                .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
+                .useNio(false) // NIO takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
                 // A connection with an incomplete request line counts as idle too. ReadTimeout covers the rest of a
                 // request.

@@ -79,7 +79,7 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
 
     @Override
     public void prologue(ConnectionContext connection, HttpPrologue prologue) {
-        ClientWatch.serve(connection); // here, as of several listeners the web server calls none
+        ClientWatch.serve(connection); // done here, because the web server calls no listener if it has several
         begin();
     }
 

@@ -248,7 +248,7 @@ final class SyncSocket implements WsListener, Wire {
     // ---- Wire
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // the end is one object
+    @SuppressWarnings("ReferenceEquality") // the end marker is a single object
     public byte @Nullable [] read() throws IOException {
         try {
             byte[] frame = ended ? frames.poll() : frames.take();

@@ -41,7 +41,7 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
             isBroken = true;
         }
         if (!file.isSampleWhole() && rows.size() > 1) {
-            rows.removeLast(); // may be cut off
+            rows.removeLast(); // the sample may have truncated the last row
         }
         CsvSample untitled = new CsvSample(separator, rows, 0, isBroken);
         if (mayHaveTitle && !rows.isEmpty() && untitled.usualWidth() == 0) {
