@@ -28,6 +28,13 @@ import org.slf4j.Logger;
 final class AttachmentSender {
     private static final Logger LOG = Logs.of(AttachmentSender.class);
 
+    private enum Phase {
+        IDLE,
+        /** A worker reads chunks or hashes. Only one does at a time, so that the responses keep their order. */
+        READING,
+        CLOSED
+    }
+
     private final ChannelLink link;
     private final Fetches fetches;
     private final Inventory inventory;
@@ -36,8 +43,7 @@ final class AttachmentSender {
     private final Queue<Piece> ready = new ArrayDeque<>();
     private @Nullable Piece piece;
     private @Nullable Served served;
-    private boolean reads;
-    private boolean closed;
+    private Phase phase = Phase.IDLE;
 
     /** The wanted contents whose last chunk has left. */
     private final Set<AttachmentId> sentToEnd = new TreeSet<>();
@@ -223,10 +229,10 @@ final class AttachmentSender {
 
     /** Sends what the link takes now, and reads the next chunk meanwhile. */
     private void pump() {
-        if (closed) {
+        if (phase == Phase.CLOSED) {
             return;
         }
-        while (hasRoom() && advance()) {
+        while (hasCapacity() && advance()) {
             Piece current = Objects.requireNonNull(piece);
             link.sendBulk(current.next(link.bulkAllowance()));
             if (current.isLast && current.rest() == 0 && wants.containsKey(current.chunk.id())) {
@@ -237,8 +243,8 @@ final class AttachmentSender {
     }
 
     /** Sending can end the session, which closes this sender. */
-    private boolean hasRoom() {
-        return !closed
+    private boolean hasCapacity() {
+        return phase != Phase.CLOSED
                 && link.bulkAllowance() > 0
                 && !ChannelThreshold.ATTACHMENT_LINK_QUEUE_BYTES.isReachedBy(link.queuedBytes());
     }
@@ -253,7 +259,7 @@ final class AttachmentSender {
     }
 
     private void read() {
-        while (!reads && !ChannelThreshold.ATTACHMENT_READ_AHEAD_CHUNKS.isReachedBy(ready.size()) && !closed) {
+        while (phase == Phase.IDLE && !ChannelThreshold.ATTACHMENT_READ_AHEAD_CHUNKS.isReachedBy(ready.size())) {
             Job job = jobs.poll();
             if (job == null) {
                 return;
@@ -374,12 +380,15 @@ final class AttachmentSender {
     }
 
     private void offload(AttachmentId id, Runnable work, Runnable then) {
-        reads = true;
+        if (phase != Phase.IDLE) {
+            throw new AssertionError("a read for " + link.peerKey() + " begins in the phase " + phase);
+        }
+        phase = Phase.READING;
         inventory.env.offload().run(work, failure -> {
-            reads = false;
-            if (closed) {
-                return;
-            }
+            if (phase == Phase.CLOSED) {
+ return;
+}
+phase = Phase.IDLE;
             if (failure == null) {
                 then.run();
             } else {
@@ -399,7 +408,7 @@ final class AttachmentSender {
     }
 
     void close() {
-        closed = true;
+        phase = Phase.CLOSED;
         wants.clear();
         jobs.clear();
     }

@@ -146,7 +146,9 @@ final class Collector {
     }
 
     void resume() {
-        pauses--;
+        if (--pauses < 0) {
+            throw new AssertionError("the collection of blobs was resumed more often than paused");
+        }
         List.copyOf(discarded).forEach(this::discard);
     }
 
@@ -351,7 +353,12 @@ final class Collector {
         }
 
         void begin() {
-            contents.forEach(content -> leaving.put(content.id(), new ArrayList<>()));
+            for (Candidate content : contents) {
+                if (isHeld(content.id()) || isPaused()) {
+                    throw new AssertionError("the blob " + content.id() + " would be deleted while it is in use");
+                }
+                leaving.put(content.id(), new ArrayList<>());
+            }
             writer.submit(this::removeRows, this::deleteFiles);
         }
 

@@ -16,41 +16,83 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One content being fetched, for listeners or for remote peers that requested it. First a remote peer sends its length
- * and the root of its tree, which the id proves. Then come the pages of hashes, which the root proves, and the chunks,
- * which the hashes prove, each from any source that has it; what is wrong costs one message and its source. It ends
- * when all is here, when nobody wants it, or when no document refers to it any more. Loop only.
+ * Fetches one blob, for listeners or for remote peers that have requested it. Loop only.
+ *
+ * <p>A remote peer first sends the blob's length and the root of its hash tree, which are checked against the id. The
+ * pages of hashes follow, and are checked against the root. Then the chunks come from any source that has them, and are
+ * checked against the hashes. A source that sends wrong data is not asked again.
+ *
+ * <p>The phases are {@link Searching}, {@link Opening}, {@link Receiving} and {@link Finishing}. Before the last one,
+ * the fetch ends if the blob is no longer wanted or referenced, or cannot be stored. It then passes through
+ * {@link Closing} if it has a partial download, and reaches {@link Ended}.
  */
 final class Fetch {
-    /** The length of a listener that has no token, and takes the content at any length. */
+    /** The expected length of a listener that has no token, and accepts a blob of any length. */
     static final long ANY_LENGTH = -1;
 
     private static final Logger LOG = Logs.of(Fetch.class);
+
+    private sealed interface Phase {}
+
+    /** No remote peer has sent a valid HAVE yet. */
+    private record Searching() implements Phase {}
+
+    /** A worker opens the partial download, and verifies the chunks of an earlier fetch. */
+    private record Opening() implements Phase {}
+
+    /** Hashes and chunks are requested, verified and written. */
+    private static final class Receiving implements Phase {
+        final PartialDownload download;
+        final Verification verification;
+
+        /** The bytes that the last finished checkpoint covers. */
+        long savedBytes;
+
+        /** The bytes that the newest checkpoint covers. They exceed {@link #savedBytes} while it is in flight. */
+        long savingBytes;
+
+        long checkpointMs;
+
+        Receiving(PartialDownload download, Verification verification, long nowMs) {
+            this.download = download;
+            this.verification = verification;
+            this.savedBytes = download.bytesPresent();
+            this.savingBytes = savedBytes;
+            this.checkpointMs = nowMs;
+        }
+
+        boolean isSaving() {
+            return savingBytes > savedBytes;
+        }
+    }
+
+    /** All chunks are verified, and {@link Fetches} makes the blob durable. That can take long in a cluster. */
+    private record Finishing(PartialDownload download) implements Phase {}
+
+    /** The fetch has ended early, and closes its file once no worker and no checkpoint uses that. */
+    private record Closing(Receiving interrupted) implements Phase {}
+
+    private record Ended() implements Phase {}
 
     final AttachmentId id;
     private final Fetches all;
     private final Map<FetchListener, Long> lengthByListener = new LinkedHashMap<>();
     private final Sources sources;
-    private final Verification verification;
-    private @Nullable PartialDownload download;
-    private boolean opens;
-    private boolean saves;
-    private boolean ended;
-    /** All is here, and the file is being finished. */
-    private boolean completes;
+    private Phase phase = new Searching();
 
+    /** Whether a document referred to the blob at the last tick. */
     private boolean wasReferenced;
-    private long savedBytes;
-    private long savedMs;
+
+    /** How many hops further a remote peer may search for the blob. */
     int ttl;
 
-    /** When a piece of this content last arrived. */
+    /** The time at which the last piece of the blob arrived. */
     long lastDataMs = Long.MIN_VALUE;
 
-    /** Whether a server has offered all of the content. */
+    /** Whether a server has announced the complete blob. */
     boolean isOnServer;
 
-    /** The remote peers that are asked for the content; null for all. */
+    /** The remote peers that are asked for the blob; null if all are. */
     @Nullable
     Set<AttachmentPeer> audience = new LinkedHashSet<>();
 
@@ -59,41 +101,56 @@ final class Fetch {
         this.id = id;
         this.ttl = ttl;
         this.sources = new Sources(all, id);
-        this.verification = new Verification(all, this);
         this.wasReferenced = all.inventory.isReferenced(id);
     }
 
-    // ---- who wants it
+    private void enter(Phase next) {
+        boolean isAllowed = switch (next) {
+            case Searching first -> false;
+            case Opening opening -> phase instanceof Searching;
+            case Receiving receiving -> phase instanceof Opening;
+            case Finishing finishing -> phase instanceof Receiving last && !last.isSaving();
+            case Closing closing -> phase instanceof Receiving;
+            case Ended ended -> phase instanceof Searching || phase instanceof Opening || phase instanceof Closing;
+        };
+        if (!isAllowed) {
+            throw new AssertionError("the fetch of " + id + " cannot pass from " + phase + " to " + next);
+        }
+        phase = next;
+    }
+
+    /** Returns whether the fetch requests nothing more, because it is complete or has ended early. */
+    boolean hasStopped() {
+        return phase instanceof Finishing || phase instanceof Closing || phase instanceof Ended;
+    }
+
+    boolean isFinishing() {
+        return phase instanceof Finishing;
+    }
+
+    /** Returns null until the partial download is open, and after an early end. */
+    @Nullable
+    PartialDownload download() {
+        return switch (phase) {
+            case Receiving receiving -> receiving.download;
+            case Finishing finishing -> finishing.download();
+            default -> null;
+        };
+    }
+
+    // ---- listeners
 
     void add(FetchListener listener, long length) {
-        PartialDownload open = download;
-        if (open != null && contradicts(length, open.shape.length())) {
-            listener.failed(wrongLength(id, length, open.shape.length()));
+        PartialDownload download = download();
+        if (download != null && contradicts(length, download.shape.length())) {
+            listener.failed(wrongLength(id, length, download.shape.length()));
             return;
         }
         lengthByListener.put(listener, length);
     }
 
-    private static boolean contradicts(long told, long real) {
-        return told != ANY_LENGTH && told != real;
-    }
-
-    boolean asks(AttachmentPeer peer) {
-        return audience == null || audience.contains(peer);
-    }
-
-    /** Whether some remote peer has the content or is fetching it, or all of it has arrived. */
-    boolean isOffered() {
-        return completes || sources.hasAnyFound();
-    }
-
-    /** Whether all has arrived and is being stored, which can take long in a cluster. */
-    boolean isFinishing() {
-        return completes;
-    }
-
-    boolean needsWant(AttachmentPeer peer) {
-        return !completes && sources.needsWant(peer);
+    private static boolean contradicts(long expected, long real) {
+        return expected != ANY_LENGTH && expected != real;
     }
 
     void remove(FetchListener listener) {
@@ -104,95 +161,104 @@ final class Fetch {
         return !lengthByListener.isEmpty();
     }
 
-    static IbidException wrongLength(AttachmentId id, long told, long real) {
+    List<FetchListener> listeners() {
+        return List.copyOf(lengthByListener.keySet());
+    }
+
+    static IbidException wrongLength(AttachmentId id, long expected, long real) {
         return new IbidException(
                 ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID,
-                "The token of the attachment " + id + " gives a length of " + told + " bytes, but its content has "
+                "The token of the attachment " + id + " gives a length of " + expected + " bytes, but its content has "
                         + real);
     }
 
-    @Nullable
-    PartialDownload download() {
-        return download;
+    private void reportProgress(PartialDownload download) {
+        listeners().forEach(listener -> listener.progress(download.bytesPresent(), download.shape.length()));
     }
 
     // ---- sources
 
+    boolean asks(AttachmentPeer peer) {
+        return audience == null || audience.contains(peer);
+    }
+
+    /** Returns whether a remote peer has the blob or is fetching it, or all of it has arrived. */
+    boolean isOffered() {
+        return isFinishing() || sources.hasAnyFound();
+    }
+
+    boolean needsWant(AttachmentPeer peer) {
+        return !isFinishing() && sources.needsWant(peer);
+    }
+
     void on(AttachmentPeer peer, BlobMessage.None none) {
         Source source = sources.of(peer);
         if (source != null) {
-            sources.rest(source);
+            sources.suspend(source);
             all.assign();
         }
     }
 
     void on(AttachmentPeer peer, BlobMessage.Have have) {
-        if (ended || sources.isLiar(peer)) {
+        if (hasStopped() || sources.isBanned(peer)) {
             return;
         }
         if (!AttachmentId.ofContent(have.root(), have.length()).equals(id)) {
-            lied(peer, "sent a root hash that does not match the attachment " + id);
+            ban(peer, "sent a root hash that does not match the attachment " + id);
             return;
         }
-        sources.offers(peer, have.ranges());
+        sources.onHave(peer, have.ranges());
         isOnServer |= have.ranges() == null && all.handover.routes.isServer(peer.link());
-        open(have);
+        if (phase instanceof Searching) {
+            open(have);
+        }
         all.assign();
     }
 
-    /** The first true HAVE says what the content is. */
+    /** Opens the partial download with the length and the root of the first valid HAVE. */
     private void open(BlobMessage.Have have) {
-        if (download != null || opens) {
-            return;
-        }
-        for (FetchListener listener : List.copyOf(lengthByListener.keySet())) {
-            long told = lengthByListener.getOrDefault(listener, 0L);
-            if (contradicts(told, have.length())) {
+        enter(new Opening());
+        for (FetchListener listener : listeners()) {
+            long expected = lengthByListener.getOrDefault(listener, 0L);
+            if (contradicts(expected, have.length())) {
                 lengthByListener.remove(listener);
-                listener.failed(wrongLength(id, told, have.length()));
+                listener.failed(wrongLength(id, expected, have.length()));
             }
         }
-        opens = true;
         PartialDownload[] opened = new PartialDownload[1];
-        all.inventory
-                .env
-                .offload()
-                .run(
-                        () -> {
-                            opened[0] = PartialDownload.open(
-                                    all.inventory.table, all.inventory.blobs(), id, have.length(), have.root());
-                            all.writer.reserveSpace(have.length() - opened[0].bytesPresent());
-                        },
-                        failure -> {
-                            opens = false;
-                            if (ended) {
-                                close(opened[0]);
-                            } else if (failure != null) {
-                                close(opened[0]);
-                                all.fail(this, failure);
-                            } else {
-                                begin(opened[0]);
-                            }
-                        });
+        Runnable opening = () -> {
+            opened[0] =
+                    PartialDownload.open(all.inventory.table, all.inventory.blobs(), id, have.length(), have.root());
+            all.writer.reserveSpace(have.length() - opened[0].bytesPresent());
+        };
+        all.inventory.env.offload().run(opening, failure -> {
+            if (hasStopped()) {
+                close(opened[0]);
+            } else if (failure != null) {
+                close(opened[0]);
+                all.fail(this, failure);
+            } else {
+                receive(opened[0]);
+            }
+        });
     }
 
-    private void begin(PartialDownload opened) {
-        download = opened;
-        sources.resume(opened.present);
-        savedBytes = opened.bytesPresent();
-        savedMs = all.now();
+    private void receive(PartialDownload download) {
+        Receiving receiving = new Receiving(download, new Verification(all, this, download), all.now());
+        enter(receiving);
+        sources.resume(download.present);
         all.announce(id);
-        if (opened.isComplete()) {
-            complete();
+        if (download.isComplete()) {
+            finishIfReady();
         } else {
-            if (savedBytes > 0) {
-                progress();
+            if (receiving.savedBytes > 0) {
+                reportProgress(download);
             }
             all.assign();
         }
     }
 
-    void left(AttachmentPeer peer) {
+    void onDisconnected(AttachmentPeer peer) {
         if (audience != null) {
             audience.remove(peer);
         }
@@ -202,42 +268,40 @@ final class Fetch {
         }
     }
 
-    private void lied(AttachmentPeer peer, String what) {
-        LOG.warn("{} {}", peer.name(), what);
-        peer.reportFault(what);
-        sources.liar(peer);
+    private void ban(AttachmentPeer peer, String fault) {
+        LOG.warn("{} {}", peer.name(), fault);
+        peer.reportFault(fault);
+        sources.ban(peer);
     }
 
-    /** Asks one source for one more thing, while it has capacity; whether something was asked. */
+    /** Sends one more request to a source that has capacity. Returns false if there is nothing to send. */
     boolean assignOne() {
-        PartialDownload open = download;
-        return open != null
-                && !ended
-                && !open.isComplete()
-                && sources.assignOne(open, audience == null && hasListeners());
+        return phase instanceof Receiving receiving
+                && !receiving.download.isComplete()
+                && sources.assignOne(receiving.download, audience == null && hasListeners());
     }
 
-    // ---- answers
+    // ---- responses
 
     void on(AttachmentPeer peer, BlobMessage.Hashes message) {
-        PartialDownload open = download;
         Source source = sources.of(peer);
-        if (open == null || source == null || source.askedPage != message.page() || ended) {
+        if (!(phase instanceof Receiving receiving) || source == null || source.askedPage != message.page()) {
             return;
         }
+        PartialDownload download = receiving.download;
         source.askedPage = -1;
         peer.requests.remove(1);
         all.released(1);
         int page = message.page();
         TreeHash hash = new TreeHash();
-        byte[] root = message.hashes().length == open.shape.leaves(page) * TreeHash.BYTES
-                ? hash.rootOf(hash.root(message.hashes()), page, open.shape.pages(), message.path())
+        byte[] root = message.hashes().length == download.shape.leaves(page) * TreeHash.BYTES
+                ? hash.rootOf(hash.root(message.hashes()), page, download.shape.pages(), message.path())
                 : null;
-        if (root == null || !Arrays.equals(root, open.root())) {
-            lied(peer, "has sent wrong hashes of the attachment " + id);
-        } else if (!open.leaves.has(page)) {
-            open.leaves.put(page, message.hashes());
-            if (open.leaves.isComplete()) {
+        if (root == null || !Arrays.equals(root, download.root())) {
+            ban(peer, "has sent wrong hashes of the attachment " + id);
+        } else if (!download.leaves.has(page)) {
+            download.leaves.put(page, message.hashes());
+            if (download.leaves.isComplete()) {
                 all.announce(id);
             }
         }
@@ -245,102 +309,95 @@ final class Fetch {
     }
 
     void on(AttachmentPeer peer, BlobMessage.Data data) {
-        PartialDownload open = download;
         Source source = sources.of(peer);
         Source.Pieces pieces = source == null ? null : source.asked.get(data.chunk());
-        if (open == null || source == null || pieces == null || ended) {
-            return; // asked for once, and not any more
+        if (!(phase instanceof Receiving receiving) || source == null || pieces == null) {
+            return; // the request was given up
         }
         lastDataMs = all.now();
-        BlobMessage.Data whole = pieces.add(data);
-        if (whole != null) {
-            peer.requests.chunkArrived(all.now());
-            source.asked.remove(data.chunk());
-            check(source, open, whole);
-        }
-    }
-
-    private void check(Source source, PartialDownload open, BlobMessage.Data whole) {
-        int chunk = whole.chunk();
-        if (open.present.get(chunk)) {
-            all.released(1);
-            all.assign();
+        BlobMessage.Data chunk = pieces.add(data);
+        if (chunk == null) {
             return;
         }
-        verification.add(open, source, whole);
+        peer.requests.chunkArrived(all.now());
+        source.asked.remove(data.chunk());
+        if (receiving.download.present.get(data.chunk())) {
+            all.released(1);
+        } else {
+            receiving.verification.add(source, chunk);
+        }
         all.assign();
     }
 
-    /** A chunk was looked at, and is in its place if it is the right one. */
-    void verified(PartialDownload open, Source source, int chunk, boolean isRight) {
-        if (isRight) {
+    /** Handles a chunk that a worker has checked against its hash, and has written if it matches. */
+    void onVerified(Source source, int chunk, boolean matches) {
+        if (!(phase instanceof Receiving receiving)) {
+            throw new AssertionError("the fetch of " + id + " got a verified chunk in the phase " + phase);
+        }
+        if (matches) {
             source.arrived(all.now());
-            arrived(open, chunk);
+            onArrived(receiving, chunk);
         } else {
-            if (!open.present.get(chunk)) {
-                sources.untake(chunk);
+            if (!receiving.download.present.get(chunk)) {
+                sources.markMissing(chunk);
             }
-            lied(source.peer, "has sent a wrong chunk " + chunk + " of the attachment " + id);
+            ban(source.peer, "has sent a wrong chunk " + chunk + " of the attachment " + id);
             all.assign();
         }
     }
 
-    private void arrived(PartialDownload open, int chunk) {
-        open.arrived(chunk);
-        sources.took(chunk);
-        progress();
-        if (ended) {
-            return;
+    private void onArrived(Receiving receiving, int chunk) {
+        PartialDownload download = receiving.download;
+        download.arrived(chunk);
+        sources.markPresent(chunk);
+        reportProgress(download);
+        if (hasStopped()) {
+            return; // a listener has cancelled the fetch
         }
-        if (open.isComplete()) {
-            complete();
+        if (download.isComplete()) {
+            finishIfReady();
         } else {
-            if (ChannelThreshold.ATTACHMENT_CHECKPOINT_BYTES.isReachedBy(open.bytesPresent() - savedBytes)) {
+            if (ChannelThreshold.ATTACHMENT_CHECKPOINT_BYTES.isReachedBy(
+                    download.bytesPresent() - receiving.savedBytes)) {
                 checkpoint();
             }
-            all.partGrew(id);
+            all.announceSoon(id);
             all.assign();
         }
     }
 
-    private void progress() {
-        PartialDownload open = download;
-        if (open != null) {
-            List.copyOf(lengthByListener.keySet())
-                    .forEach(listener -> listener.progress(open.bytesPresent(), open.shape.length()));
-        }
-    }
-
-    // ---- time
+    // ---- timers
 
     void tick() {
-        sources.restStalled();
-        if (download != null && ChannelThreshold.ATTACHMENT_CHECKPOINT_MS.isReachedBy(all.now() - savedMs)) {
+        sources.suspendStalled();
+        if (phase instanceof Receiving receiving
+                && ChannelThreshold.ATTACHMENT_CHECKPOINT_MS.isReachedBy(all.now() - receiving.checkpointMs)) {
             checkpoint();
         }
         boolean isReferenced = all.inventory.isReferenced(id);
         if (wasReferenced && !isReferenced) {
-            List<FetchListener> told = List.copyOf(lengthByListener.keySet());
+            List<FetchListener> listeners = listeners();
             all.end(this);
-            told.forEach(FetchListener::deleted);
+            listeners.forEach(FetchListener::deleted);
         }
         wasReferenced = isReferenced;
     }
 
-    /** Writes down what is here, so that nothing of it is fetched twice. */
+    /** Stores which chunks are here, so that a later fetch does not request them again. */
     private void checkpoint() {
-        PartialDownload open = download;
-        if (open == null || saves || ended || open.bytesPresent() <= savedBytes) {
+        if (!(phase instanceof Receiving receiving)
+                || receiving.isSaving()
+                || receiving.download.bytesPresent() <= receiving.savedBytes) {
             return;
         }
-        saves = true;
-        savedMs = all.now();
-        long bytes = open.bytesPresent();
-        List<SidePut> puts = open.checkpoint();
-        all.inventory.env.offload().run(open::sync, failure -> {
+        PartialDownload download = receiving.download;
+        receiving.savingBytes = download.bytesPresent();
+        receiving.checkpointMs = all.now();
+        List<SidePut> puts = download.checkpoint();
+        all.inventory.env.offload().run(download::sync, failure -> {
             if (failure != null) {
-                saves = false;
-                if (ended) {
+                receiving.savingBytes = receiving.savedBytes;
+                if (hasStopped()) {
                     closeIfIdle();
                 } else {
                     all.fail(this, failure);
@@ -348,12 +405,11 @@ final class Fetch {
                 return;
             }
             all.save(id, puts, decided -> {
-                saves = false;
-                savedBytes = bytes;
-                if (ended) {
+                receiving.savedBytes = receiving.savingBytes;
+                if (hasStopped()) {
                     closeIfIdle();
-                } else if (open.isComplete()) {
-                    complete();
+                } else if (download.isComplete()) {
+                    finishIfReady();
                 }
             });
         });
@@ -361,51 +417,44 @@ final class Fetch {
 
     // ---- the end
 
-    private void complete() {
-        PartialDownload open = download;
-        if (open == null || saves || !open.leaves.isComplete()) {
-            return; // comes back when what is in flight is done
+    /** Finishes a download that has all chunks. A checkpoint in flight delays this, and calls it again at its end. */
+    private void finishIfReady() {
+        if (phase instanceof Receiving receiving && !receiving.isSaving() && receiving.download.leaves.isComplete()) {
+            enter(new Finishing(receiving.download));
+            sources.clear();
+            receiving.verification.stop();
+            all.finish(this, receiving.download);
         }
-        stop();
-        completes = true;
-        all.completed(this, open);
     }
 
-    private void stop() {
-        ended = true;
-        sources.clear();
-        verification.stop();
-    }
-
-    boolean hasEnded() {
-        return ended;
-    }
-
-    List<FetchListener> listeners() {
-        return List.copyOf(lengthByListener.keySet());
-    }
-
-    /** Keeps what is here for another time. */
+    /** Ends the fetch early, and keeps its chunks for a later one. Does nothing if it has stopped already. */
     void end() {
-        if (!ended) {
+        if (phase instanceof Receiving receiving) {
             checkpoint();
-            stop();
+            enter(new Closing(receiving));
+            sources.clear();
+            receiving.verification.stop();
             closeIfIdle();
+        } else if (!hasStopped()) {
+            enter(new Ended());
+            sources.clear();
         }
     }
 
     void closeIfIdle() {
-        if (verification.isIdle() && !saves && !completes) {
-            close(download);
-            download = null;
+        if (phase instanceof Closing(Receiving interrupted)
+                && interrupted.verification.isIdle()
+                && !interrupted.isSaving()) {
+            enter(new Ended());
+            close(interrupted.download);
         }
     }
 
-    private void close(@Nullable PartialDownload open) {
-        if (open != null) {
-            all.inventory.env.offload().run(open::close, failure -> {
+    private void close(@Nullable PartialDownload download) {
+        if (download != null) {
+            all.inventory.env.offload().run(download::close, failure -> {
                 if (failure != null) {
-                    LOG.warn("{}: {}", id, failure.getMessage());
+                    LOG.warn("Closing the partial download of the attachment {} failed: {}", id, failure.getMessage());
                 }
             });
         }

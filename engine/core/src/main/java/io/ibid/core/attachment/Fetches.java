@@ -38,11 +38,19 @@ final class Fetches {
     static final long TICK_MS = 1_000;
     private static final int TICKS_TO_ASK_AGAIN = 5;
 
+    /** The state of {@link #assign}, which the requests that it sends can call again. */
+    private enum Assignment {
+        IDLE,
+        RUNNING,
+        /** Another round must follow the running one. */
+        REPEAT
+    }
+
     final Inventory inventory;
     final Sharing sharing;
     final Handover handover;
     final Collector collector;
-    final PartialChunks partialChunks = new PartialChunks();
+    final Sources.PartialChunks partialChunks = new Sources.PartialChunks();
     final Writer writer;
     private final Pins pins;
     private final SortedMap<AttachmentId, Fetch> byId = new ConcurrentSkipListMap<>();
@@ -51,9 +59,7 @@ final class Fetches {
     private final SortedSet<AttachmentId> becomingLocal = new TreeSet<>();
     private @Nullable AutoFetch autoFetch;
     private int inFlight;
-    private boolean assigns;
-    private boolean assignsAgain;
-    private boolean tells;
+    private Assignment assignment = Assignment.IDLE;
     private int ticks;
 
     /** Whether the last fetch could not be stored. Retries on a full disk are not logged again. */
@@ -119,7 +125,7 @@ final class Fetches {
         if (autoFetch != null) {
             autoFetch.disconnected(peer);
         }
-        List.copyOf(byId.values()).forEach(fetch -> fetch.left(peer));
+        List.copyOf(byId.values()).forEach(fetch -> fetch.onDisconnected(peer));
     }
 
     private void want(AttachmentPeer peer, Fetch fetch) {
@@ -159,17 +165,14 @@ final class Fetches {
         });
     }
 
-    /** A chunk more of it can be had; those who want it are told of several at once. */
-    void partGrew(AttachmentId id) {
-        grown.add(id);
-        if (!tells) {
-            tells = true;
+    /** A chunk more of it can be had; those who want it are listeners of several at once. */
+    void announceSoon(AttachmentId id) {
+        if (grown.add(id) && grown.size() == 1) {
             inventory.env.timers().after(ChannelThreshold.ATTACHMENT_OFFER_DELAY_MS.startTimer(), () -> {
                 ChannelThreshold.ATTACHMENT_OFFER_DELAY_MS.expired();
-                tells = false;
-                List<AttachmentId> told = List.copyOf(grown);
+                List<AttachmentId> ids = List.copyOf(grown);
                 grown.clear();
-                told.forEach(this::announce);
+                ids.forEach(this::announce);
             });
         }
     }
@@ -305,22 +308,27 @@ final class Fetches {
 
     void released(int requests) {
         inFlight -= requests;
+        if (inFlight < 0) {
+            throw new AssertionError("more attachment requests have ended than were sent");
+        }
     }
 
     /** Lets the fetches ask for what they lack, in turns, until nobody can. */
     void assign() {
-        assignsAgain = true;
-        if (assigns) {
+        boolean isNested = assignment != Assignment.IDLE;
+        assignment = Assignment.REPEAT;
+        if (isNested) {
             return;
         }
-        assigns = true;
-        while (assignsAgain) {
-            assignsAgain = false;
+        while (assignment == Assignment.REPEAT) {
+            assignment = Assignment.RUNNING;
             for (Fetch fetch : List.copyOf(byId.values())) {
-                assignsAgain |= fetch.assignOne();
+                if (fetch.assignOne()) {
+                    assignment = Assignment.REPEAT;
+                }
             }
         }
-        assigns = false;
+        assignment = Assignment.IDLE;
     }
 
     // ---- time
@@ -389,12 +397,12 @@ final class Fetches {
     }
 
     void fail(Fetch fetch, Throwable cause) {
-        List<FetchListener> told = fetch.listeners();
+        List<FetchListener> listeners = fetch.listeners();
         LOG.atLevel(isFailing ? Level.DEBUG : Level.ERROR)
                 .log("Storing the fetched attachment {} failed: {}", fetch.id, cause.getMessage());
         isFailing = true;
         end(fetch);
-        told.forEach(listener -> listener.failed(new IbidException(
+        listeners.forEach(listener -> listener.failed(new IbidException(
                 ErrorCode.STORE_FAILED_TO_FETCH_ATTACHMENT,
                 "Cannot store the attachment " + fetch.id + ": " + cause.getMessage(),
                 cause)));
@@ -404,7 +412,7 @@ final class Fetches {
      * All chunks are here. The pin keeps the file from being deleted before its rows are written, even if the fetch
      * ends.
      */
-    void completed(Fetch fetch, PartialDownload download) {
+    void finish(Fetch fetch, PartialDownload download) {
         pins.add(fetch.id);
         inventory.finisher(download.shape.length()).run(download::finish, failure -> {
             if (failure != null) {
@@ -480,9 +488,9 @@ final class Fetches {
             autoFetch = null;
         }
         for (Fetch fetch : List.copyOf(byId.values())) {
-            List<FetchListener> told = fetch.listeners();
+            List<FetchListener> listeners = fetch.listeners();
             byId.remove(fetch.id);
-            told.forEach(listener -> listener.failed(cause));
+            listeners.forEach(listener -> listener.failed(cause));
         }
         if (ticking != null) {
             ticking.cancel();

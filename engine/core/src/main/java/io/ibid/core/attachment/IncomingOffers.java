@@ -130,6 +130,9 @@ final class IncomingOffers {
 
     /** @param next the remote peer to forward the offer to; null to fetch the content */
     private @Nullable Outcome accept(AttachmentPeer peer, Offer offer, @Nullable AttachmentPeer next) {
+        if (find(offer.id(), offer.document()) != null) {
+            throw new AssertionError("a second offer of " + offer.id() + " for one document would get a receipt");
+        }
         long ofPeer = all().stream().filter(each -> each.peer == peer).count();
         if (ATTACHMENT_ACCEPTED_OFFERS.isReachedBy(count)
                 || ofPeer >= SENDERS_PER_PEER * ATTACHMENT_OFFERS_IN_FLIGHT.value()

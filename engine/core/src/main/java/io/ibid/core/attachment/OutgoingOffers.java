@@ -329,7 +329,9 @@ final class OutgoingOffers {
             return;
         }
         Offered offered = new Offered(entry, peer);
-        pending.put(entry.reference(), offered);
+        if (pending.put(entry.reference(), offered) != null) {
+            throw new AssertionError("the blob " + entry.id() + " was offered again before its receipt");
+        }
         if (peer.link().sendsReceipts()) {
             peer.send(new BlobMessage.Offer(
                     entry.id(),

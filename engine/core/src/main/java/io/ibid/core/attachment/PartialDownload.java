@@ -104,6 +104,9 @@ final class PartialDownload implements AutoCloseable {
 
     /** The chunk is in its place. */
     void arrived(int chunk) {
+        if (!leaves.has(Shape.page(chunk))) {
+            throw new AssertionError("chunk " + chunk + " of " + id + " cannot be verified without its hash");
+        }
         if (!present.get(chunk)) {
             present.set(chunk);
             chunksPresent++;
@@ -162,6 +165,9 @@ final class PartialDownload implements AutoCloseable {
 
     /** What to write down once {@link #finish} has returned. */
     List<SidePut> whole() {
+        if (!isComplete() || !leaves.isComplete()) {
+            throw new AssertionError("the blob " + id + " would be stored as complete without all chunks and hashes");
+        }
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id, new BlobTable.Head(shape.length(), root, true)));
         pages(puts);

@@ -17,17 +17,25 @@ final class Source {
     private static final long WINDOW_MS = 250;
 
     final AttachmentPeer peer;
-    /** Chunks that are here, null: all. */
-    private @Nullable BitSet offered = new BitSet();
+    /** The chunks that the remote peer has announced. */
+    sealed interface Availability {}
+
+    /** The remote peer has responded with NONE, or has stalled. */
+    private record None() implements Availability {}
+
+    /** The set may be empty: a relay announces a blob as soon as it has found a source itself. */
+    record Some(BitSet chunks) implements Availability {}
+
+    private record All() implements Availability {}
+
+    static final Availability NONE = new None();
+    static final Availability ALL = new All();
+
+    Availability availability = NONE;
     /** Chunks in flight, and what has come of each. */
     final Map<Integer, Pieces> asked = new TreeMap<>();
 
     int askedPage = -1;
-
-    /**
-     * Whether its last response was a HAVE, even one without chunks: a relay sends that once it has found the content.
-     */
-    boolean hasFound;
 
     /** Chunks that have come and are not verified yet: more is asked of it only as it turns out to be honest. */
     int checking;
@@ -43,7 +51,9 @@ final class Source {
         private final int length;
         private byte[] bytes = new byte[0];
         private int filled;
-        private boolean isAnswered;
+
+        /** The bytes that an earlier request has brought. {@link #filled} exceeds them once the response has begun. */
+        private final int resumedBytes;
 
         /** @param earlier what an interrupted request for the chunk has brought, or null */
         Pieces(int length, long askedMs, @Nullable Pieces earlier) {
@@ -53,6 +63,7 @@ final class Source {
                 bytes = earlier.bytes;
                 filled = earlier.filled;
             }
+            this.resumedBytes = filled;
         }
 
         int filled() {
@@ -61,13 +72,12 @@ final class Source {
 
         /** Takes the next piece; gives the chunk in one piece when it is whole. */
         BlobMessage.@Nullable Data add(BlobMessage.Data piece) {
-            if (!isAnswered && piece.offset() != filled) {
+            if (filled == resumedBytes && piece.offset() != filled) {
                 return null; // the rest of the answer to an earlier request, which was given up
             }
             if (piece.offset() != filled || piece.length() == 0 || piece.length() > length - filled) {
                 throw new MalformedException("a piece of a chunk that does not follow the one before");
             }
-            isAnswered = true;
             if (piece.length() == length) {
                 return piece;
             }
@@ -86,20 +96,21 @@ final class Source {
         this.paceFromMs = nowMs;
     }
 
-    void offers(@Nullable BitSet chunks) {
-        offered = chunks;
+    /** Returns whether the remote peer's last response was a HAVE, even one without chunks. */
+    boolean hasFound() {
+        return !(availability instanceof None);
     }
 
     boolean offersAnything() {
-        return offered == null || !offered.isEmpty();
+        return offersAll() || (availability instanceof Some(BitSet chunks) && !chunks.isEmpty());
     }
 
     boolean offersAll() {
-        return offered == null;
+        return availability instanceof All;
     }
 
     boolean offers(int chunk) {
-        return offered == null || offered.get(chunk);
+        return offersAll() || (availability instanceof Some(BitSet chunks) && chunks.get(chunk));
     }
 
     /**

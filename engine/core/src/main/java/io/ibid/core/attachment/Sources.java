@@ -1,4 +1,5 @@
 package io.ibid.core.attachment;
+import io.ibid.core.threshold.ChannelThreshold;
 
 import io.ibid.core.store.record.AttachmentId;
 import java.util.BitSet;
@@ -18,7 +19,7 @@ final class Sources {
     private final Fetches all;
     private final AttachmentId id;
     private final LinkedHashMap<AttachmentPeer, Source> byPeer = new LinkedHashMap<>();
-    private final SortedSet<String> liars = new TreeSet<>();
+    private final SortedSet<String> banned = new TreeSet<>();
     /** Chunks that are here. */
     private BitSet present = new BitSet();
     /** Chunks that are here or in flight. */
@@ -36,7 +37,7 @@ final class Sources {
     }
 
     boolean hasAnyFound() {
-        return byPeer.values().stream().anyMatch(source -> source.hasFound);
+        return byPeer.values().stream().anyMatch(source -> source.hasFound());
     }
 
     /**
@@ -45,14 +46,14 @@ final class Sources {
      */
     boolean needsWant(AttachmentPeer peer) {
         Source source = byPeer.get(peer);
-        if (source != null && source.hasFound) {
+        if (source != null && source.hasFound()) {
             return peer.isWantOld(id) && !(source.offersAll() && source.isIdle());
         }
         return byPeer.values().stream().noneMatch(other -> other.offersAll() && !other.isStalled(all.now()));
     }
 
-    boolean isLiar(AttachmentPeer peer) {
-        return liars.contains(peer.name());
+    boolean isBanned(AttachmentPeer peer) {
+        return banned.contains(peer.name());
     }
 
     @Nullable
@@ -61,7 +62,7 @@ final class Sources {
     }
 
     /** @param ranges null: everything */
-    void offers(AttachmentPeer peer, @Nullable List<BlobMessage.Range> ranges) {
+    void onHave(AttachmentPeer peer, @Nullable List<BlobMessage.Range> ranges) {
         Source source = byPeer.computeIfAbsent(peer, any -> new Source(peer, all.now()));
         BitSet chunks = null;
         if (ranges != null) {
@@ -70,8 +71,7 @@ final class Sources {
                 chunks.set(range.from(), range.from() + range.count());
             }
         }
-        source.offers(chunks);
-        source.hasFound = true;
+        source.availability = chunks == null ? Source.ALL : new Source.Some(chunks);
     }
 
     /** Whether it was a source. */
@@ -84,28 +84,27 @@ final class Sources {
     }
 
     /** Nothing more is asked of it for this content. */
-    void liar(AttachmentPeer peer) {
-        liars.add(peer.name());
+    void ban(AttachmentPeer peer) {
+        banned.add(peer.name());
         remove(peer);
     }
 
     /** It has nothing for the time being. */
-    void rest(Source source) {
+    void suspend(Source source) {
         release(source);
-        source.offers(new BitSet());
-        source.hasFound = false;
+        source.availability = Source.NONE;
     }
 
     /**
      * A stalled source still has the requests and would answer them twice, so it keeps them unless others can use their
      * places.
      */
-    void restStalled() {
+    void suspendStalled() {
         for (Source source : byPeer.values()) {
             if (source.isStalled(all.now())
                     && (all.isFull()
                             || byPeer.values().stream().anyMatch(other -> other != source && other.offersAnything()))) {
-                rest(source);
+                suspend(source);
             }
         }
     }
@@ -126,11 +125,11 @@ final class Sources {
         taken.or(present);
     }
 
-    void took(int chunk) {
+    void markPresent(int chunk) {
         taken.set(chunk);
     }
 
-    void untake(int chunk) {
+    void markMissing(int chunk) {
         taken.clear(chunk);
     }
 
@@ -191,7 +190,9 @@ final class Sources {
         begin(source);
         int end = first;
         do {
-            source.asked.put(end, new Source.Pieces(open.shape.chunkBytes(end), all.now(), earlier));
+            if (source.asked.put(end, new Source.Pieces(open.shape.chunkBytes(end), all.now(), earlier)) != null) {
+                throw new AssertionError("chunk " + end + " of " + id + " was requested twice from one source");
+            }
             taken.set(end);
             count(source);
             end++;
@@ -210,6 +211,7 @@ final class Sources {
     private boolean isFree(PartialDownload open, Source source, int chunk) {
         return chunk < open.shape.chunks()
                 && !taken.get(chunk)
+                && !source.asked.containsKey(chunk) // another source that was asked for it too may have left
                 && source.offers(chunk)
                 && open.leaves.has(Shape.page(chunk));
     }
@@ -218,7 +220,7 @@ final class Sources {
     private int next(PartialDownload open, Source source) {
         int chunks = open.shape.chunks();
         for (int chunk = taken.nextClearBit(0); chunk < chunks; chunk = taken.nextClearBit(chunk + 1)) {
-            if (source.offers(chunk) && open.leaves.has(Shape.page(chunk))) {
+            if (isFree(open, source, chunk)) {
                 return chunk;
             }
         }
@@ -239,5 +241,28 @@ final class Sources {
             }
         }
         return oldest;
+    }
+
+    /**
+     * The beginnings of chunks whose transfer was interrupted, for a slow link may never last for a whole chunk. They are
+     * not verified yet, so only the remote peer that sent one may complete it. Loop only.
+     */
+    static final class PartialChunks {
+        private record Key(String peer, AttachmentId id, int chunk) {}
+
+        private final LinkedHashMap<Key, Source.Pieces> kept = new LinkedHashMap<>();
+
+        void keep(AttachmentPeer peer, AttachmentId id, int chunk, Source.Pieces pieces) {
+            if (pieces.filled() > 0 && peer.link().sendsReceipts()) {
+                if (ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS.isReachedBy(kept.size())) {
+                    kept.pollFirstEntry();
+                }
+                kept.put(new Key(peer.name(), id, chunk), pieces);
+            }
+        }
+
+        Source.@Nullable Pieces take(AttachmentPeer peer, AttachmentId id, int chunk) {
+            return kept.isEmpty() ? null : kept.remove(new Key(peer.name(), id, chunk));
+        }
     }
 }

@@ -41,6 +41,9 @@ public final class Upload implements AutoCloseable {
      *     when they cannot be written
      */
     public void write(byte[] bytes, int offset, int count) {
+        if (id != null) {
+            throw new AssertionError("the upload " + id + " got bytes after its end");
+        }
         if (ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length + count)) {
             throw new IbidException(
                     ErrorCode.STORE_FAILED_TO_CREATE_ATTACHMENT,

@@ -15,25 +15,27 @@ final class Verification {
 
     private final Fetches all;
     private final Fetch fetch;
+    private final PartialDownload download;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int workers;
 
     private record Waiting(Source source, BlobMessage.Data chunk) {}
 
-    Verification(Fetches all, Fetch fetch) {
+    Verification(Fetches all, Fetch fetch, PartialDownload download) {
+        this.download = download;
         this.all = all;
         this.fetch = fetch;
     }
 
-    void add(PartialDownload download, Source source, BlobMessage.Data chunk) {
+    void add(Source source, BlobMessage.Data chunk) {
         source.checking++;
         waiting.add(new Waiting(source, chunk));
         if (!ChannelThreshold.ATTACHMENT_HASHING_WORKERS.isReachedBy(workers)) {
-            work(download);
+            work();
         }
     }
 
-    private void work(PartialDownload download) {
+    private void work() {
         List<Waiting> some = new ArrayList<>();
         while (!waiting.isEmpty() && !ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS.isReachedBy(some.size())) {
             some.add(waiting.remove());
@@ -49,24 +51,26 @@ final class Verification {
         all.inventory.env.offload().run(hashing, failure -> {
             workers--;
             some.forEach(this::release);
-            if (fetch.hasEnded()) {
+            if (fetch.hasStopped()) {
                 fetch.closeIfIdle();
             } else if (failure != null) {
                 all.fail(fetch, failure);
             } else {
-                for (int i = 0; i < some.size() && !fetch.hasEnded(); i++) {
+                for (int i = 0; i < some.size() && !fetch.hasStopped(); i++) {
                     Waiting done = some.get(i);
-                    fetch.verified(download, done.source(), done.chunk().chunk(), right.get(i));
+                    fetch.onVerified(done.source(), done.chunk().chunk(), right.get(i));
                 }
                 if (!waiting.isEmpty()) {
-                    work(download);
+                    work();
                 }
             }
         });
     }
 
     private void release(Waiting chunk) {
-        chunk.source().checking--;
+        if (--chunk.source().checking < 0) {
+            throw new AssertionError("more chunks of " + fetch.id + " have left the verification than entered it");
+        }
         all.released(1);
     }
 
