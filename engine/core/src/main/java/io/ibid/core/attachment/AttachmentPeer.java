@@ -23,7 +23,7 @@ final class AttachmentPeer implements SideChannel.Handler {
 
     private long lastDataMs = Long.MIN_VALUE;
 
-    /** The running fetches that the remote peer was told of, each with the time of the last WANT. */
+    /** The blobs for which the remote peer has got a WANT, each with the time of the last one. */
     private Map<AttachmentId, Long> wanted = Collections.emptyMap();
 
     final RequestWindow requests = new RequestWindow();
@@ -67,13 +67,13 @@ final class AttachmentPeer implements SideChannel.Handler {
         return wanted.containsKey(id);
     }
 
-    /** Whether the last WANT for the content has used up a third of its lifetime, or there was none. */
+    /** Returns whether the last WANT for the blob has used up a third of its lifetime, or none was sent. */
     boolean isWantOld(AttachmentId id) {
         Long sentMs = wanted.get(id);
         return sentMs == null || 3 * (fetches.now() - sentMs) >= ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.value();
     }
 
-    /** Withdraws a WANT. A remote peer that got none must not learn the id. */
+    /** Withdraws a WANT. If the remote peer got none, nothing is sent, because that peer must not learn the id. */
     void drop(AttachmentId id) {
         if (wanted.remove(id) != null) {
             send(new BlobMessage.Drop(id));
@@ -121,7 +121,7 @@ final class AttachmentPeer implements SideChannel.Handler {
         fetches.on(this, message);
     }
 
-    /** When the remote peer last sent hashes or a piece of any attachment. */
+    /** Returns the time at which the remote peer last sent hashes or data of any blob. */
     long lastDataMs() {
         return lastDataMs;
     }
@@ -142,19 +142,22 @@ final class AttachmentPeer implements SideChannel.Handler {
         fetches.handover.disconnected(this);
     }
 
-    /** Announces which chunks of the content are here now, if the remote peer wants the content. */
+    /** Announces which chunks of the blob are here now, if the remote peer wants the blob. */
     void announce(AttachmentId id) {
         if (sender != null) {
             sender.announce(id);
         }
     }
 
-    /** How many hops further the remote peer wants the content to be looked for; negative when it does not want it. */
+    /**
+     * Returns how many further hops the remote peer's WANT allows for the search, or a negative number if there is no
+     * WANT.
+     */
     int wantedTtl(AttachmentId id) {
         return sender == null ? -1 : sender.wantedTtl(id);
     }
 
-    /** Whether the remote peer is fetching another content from here. */
+    /** Returns whether the remote peer is fetching another blob from here. */
     boolean wantsOther(AttachmentId id) {
         return sender != null && sender.wantsOther(id);
     }
@@ -166,9 +169,9 @@ final class AttachmentPeer implements SideChannel.Handler {
     }
 
     /**
-     * Limits what all fetches together have requested from one remote peer. On a slow link the limit is low, so that
-     * contents arrive one after the other, and the peer does not occupy the requests that the fetches from other peers
-     * need. Loop only.
+     * Limits the requests that all fetches together have in flight to one remote peer. On a slow link the limit is low.
+     * So blobs arrive one after the other, and the slow peer leaves capacity for the fetches from other peers. Loop
+     * only.
      */
     static final class RequestWindow {
         private static final int LIMIT_MIN = 2;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only when the
+ * Sends one remote peer the chunks and hashes that it requests, at the lowest priority. A piece is queued only when the
  * link's pacing has capacity for it, so that no document waits long behind attachments. Loop only.
  */
 final class AttachmentSender {
@@ -45,23 +45,26 @@ final class AttachmentSender {
     private @Nullable Served served;
     private Phase phase = Phase.IDLE;
 
-    /** The wanted contents whose last chunk has left. */
+    /** The wanted blobs whose last chunk has been sent. */
     private final Set<AttachmentId> sentToEnd = new TreeSet<>();
 
-    /** @param isHere whether the whole content was here when the want was last renewed */
+    /** @param isHere whether the complete blob was here when the WANT was last renewed */
     private record Want(int ttl, @Nullable DocumentKey reference, boolean isHere, long renewedAtMs) {}
 
-    /** A chunk or a page of hashes that was asked for; the remote peer has the bytes before the offset. */
+    /** A request for a chunk or for a page of hashes. The remote peer already has the bytes before the offset. */
     private record Job(AttachmentId id, boolean isPage, int number, int offset) {}
 
-    /** What is being served, as it was a moment ago: not every chunk is worth a look into the store. */
+    /**
+     * The cached access decision and data of the blob that is being served, so that not every chunk needs a read of the
+     * store.
+     */
     private record Served(
             AttachmentId id,
             long atMs,
             @Nullable Content content,
             @Nullable PartialDownload download,
             boolean withholdsArchive) {
-        /** Reads the content, so it runs on a worker. */
+        /** Reads the blob, so it must run on a worker. */
         boolean isWithheldArchive() {
             return withholdsArchive
                     && content != null
@@ -69,7 +72,10 @@ final class AttachmentSender {
         }
     }
 
-    /** A chunk that is being sent: in the frame in which it was read when the link is fast, else in smaller ones. */
+    /**
+     * A chunk that is being sent. On a fast link it leaves in the frame into which it was read, and otherwise in
+     * smaller frames.
+     */
     private static final class Piece {
         private final byte[] frame;
         private final BlobMessage.Data chunk;
@@ -124,8 +130,8 @@ final class AttachmentSender {
     }
 
     /**
-     * Whether the want can be remembered. One that can be served replaces one that cannot, which might otherwise wait
-     * for ever.
+     * Returns whether the WANT can be remembered. If the table is full, a WANT that can be served replaces one that
+     * cannot, which might otherwise wait for ever.
      */
     private boolean makeRoomFor(AttachmentId id, boolean isHere) {
         if (wants.containsKey(id) || !ChannelThreshold.ATTACHMENT_PEER_WANTS.isReachedBy(wants.size())) {
@@ -143,8 +149,8 @@ final class AttachmentSender {
     }
 
     /**
-     * Returns whether the content's last chunk was sent. A chunk that has begun is finished, because its pieces must
-     * come in order.
+     * Drops the requests for a blob, and returns whether its last chunk was sent. A chunk that has begun is finished,
+     * because its pieces must arrive in order.
      */
     boolean on(BlobMessage.Drop message) {
         wants.remove(message.id());
@@ -170,7 +176,7 @@ final class AttachmentSender {
         sentToEnd.retainAll(wants.keySet());
     }
 
-    /** Says what is here of a content, if the remote peer wants it. */
+    /** Sends a HAVE or a NONE for a blob, if the remote peer wants that blob. */
     void announce(AttachmentId id) {
         if (link.grant().permissions().readsEverything() ? wants.containsKey(id) : isAllowed(id)) {
             Content content = inventory.content(id);
@@ -183,7 +189,7 @@ final class AttachmentSender {
         }
     }
 
-    /** Whether the remote peer wants the content, and may have it now. */
+    /** Returns whether the remote peer wants the blob and may have it now. */
     private boolean isAllowed(AttachmentId id) {
         Want want = wants.get(id);
         return want != null && fetches.sharing.judge(link, id, want.reference()) == Sharing.Verdict.ALLOWED;
@@ -207,8 +213,8 @@ final class AttachmentSender {
     }
 
     /**
-     * A full queue is no fault of the remote peer, which may have given up on earlier requests. It asks again after the
-     * next HAVE.
+     * Queues requests, or sends NONE if the queue is full. That is no fault of the remote peer, which may have given up
+     * earlier requests. It asks again after the next HAVE.
      */
     private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers, int offset) {
         if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(jobs.size() + numbers.count())) {
@@ -227,7 +233,7 @@ final class AttachmentSender {
         pump();
     }
 
-    /** Sends what the link takes now, and reads the next chunk meanwhile. */
+    /** Sends as much as the link accepts now, and starts reading the next chunks. */
     private void pump() {
         if (phase == Phase.CLOSED) {
             return;
@@ -249,7 +255,7 @@ final class AttachmentSender {
                 && !ChannelThreshold.ATTACHMENT_LINK_QUEUE_BYTES.isReachedBy(link.queuedBytes());
     }
 
-    /** Whether there is a piece to send. */
+    /** Moves to the next piece once the current one is sent. Returns false if there is nothing to send. */
     private boolean advance() {
         if (piece != null && piece.rest() > 0) {
             return true;
@@ -272,7 +278,7 @@ final class AttachmentSender {
         }
     }
 
-    /** Asked again and again: the document may be gone by now. */
+    /** Checks the access again whenever the cached decision is old, because the document may be gone by then. */
     private Served served(AttachmentId id) {
         Served known = served;
         if (known == null
@@ -293,7 +299,7 @@ final class AttachmentSender {
         send(new BlobMessage.None(id));
     }
 
-    /** Reads the chunk, and in one go some more that were asked for behind it. */
+    /** Reads the requested chunk, together with a few requests for the same blob that follow it. */
     private void chunks(Job first) {
         AttachmentId id = first.id();
         Served from = served(id);
@@ -413,7 +419,7 @@ phase = Phase.IDLE;
         jobs.clear();
     }
 
-    /** The chunks of a set as ranges, the first ones when there are too many. */
+    /** Returns a set of chunks as ranges. If there are too many ranges, only the first ones are returned. */
     static List<BlobMessage.Range> ranges(BitSet chunks) {
         List<BlobMessage.Range> ranges = new ArrayList<>();
         int from = chunks.nextSetBit(0);

@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Stores, fetches and serves the attachment contents of one database. Loop only, unless a method says otherwise. */
+/** Stores, fetches and serves the blobs of one database. Loop only, unless a method says otherwise. */
 public final class Attachments implements SideChannel {
     private final Env env;
     private final BlobTable table;
@@ -42,13 +42,13 @@ public final class Attachments implements SideChannel {
     private final MissingContents missing;
     private final boolean isServer;
 
-    /** The pinned contents that one upload has brought, and that nobody else has added since. */
+    /** The pinned blobs that a single upload has brought, and that no other upload has added since. */
     private final SortedSet<AttachmentId> withdrawable = new TreeSet<>();
 
     /**
-     * Deletes the files that no row knows, which an earlier process has left. Blocks; before the loop runs.
+     * Deletes the files without a row, which an earlier process has left. Blocks, and must run before the loop does.
      *
-     * @param published the newest durable state; each call's result is closed here
+     * @param published returns the newest durable state, which this class closes
      * @param checksPermissions whether every remote peer must name the document in which it has found the token
      */
     public Attachments(
@@ -76,7 +76,7 @@ public final class Attachments implements SideChannel {
         return head != null && head.isWhole() == isWhole && head.isFile();
     }
 
-    /** From now on, deletes what nobody has needed for the grace period. */
+    /** Starts the garbage collection, which deletes the blobs that were not needed for the grace period. */
     public void collect(LongSupplier graceMs) {
         collector.start(graceMs);
         if (!isServer) {
@@ -84,12 +84,12 @@ public final class Attachments implements SideChannel {
         }
     }
 
-    /** The grace period may have changed. */
+    /** Reschedules the garbage collection if the grace period has changed. */
     public void graceChanged() {
         collector.graceChanged();
     }
 
-    /** Any thread; the result says which of its methods are. */
+    /** Any thread may call this. The methods of the result state their own threads. */
     public UnreferencedContents unreferenced() {
         return collector.unreferenced;
     }
@@ -99,16 +99,16 @@ public final class Attachments implements SideChannel {
         fetches.resumeWork();
     }
 
-    /** Must be given every commit. */
+    /** Handles a commit. The database must pass every commit. */
     public void onCommit(Commit commit) {
         commit.newReferences().forEach(collector::onReferenced);
         fetches.handover.onCommit(commit);
     }
 
     /**
-     * Keeps all contents until {@link #resumeCollection}. Pauses nest.
+     * Keeps all blobs until {@link #resumeCollection}. Pauses nest.
      *
-     * @param paused called once the deletions that had begun are complete
+     * @param paused called once the deletions in flight are complete
      */
     public void pauseCollection(Runnable paused) {
         collector.pause(paused);
@@ -119,9 +119,9 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * From now on, fetches every content that a document refers to. To be called at most once.
+     * From now on, fetches every blob that a document refers to. It may be called only once.
      *
-     * @return the listener that must be given every later commit
+     * @return the listener that must receive every later commit
      */
     public Consumer<Commit> fetchAutomatically() {
         AutoFetch autoFetch = new AutoFetch(inventory, fetches, pins, collector);
@@ -129,7 +129,7 @@ public final class Attachments implements SideChannel {
         return autoFetch::onCommit;
     }
 
-    /** Any thread. A content that is to be taken in. */
+    /** Begins a new blob. Any thread. */
     public Upload upload() {
         return new Upload(env.blobs());
     }
@@ -144,25 +144,27 @@ public final class Attachments implements SideChannel {
         return missing;
     }
 
-    /** Any thread. Whether this process has met a server of an earlier release, which does not confirm contents. */
+    /** Returns whether this process has met a server of an earlier release, which sends no receipts. Any thread. */
     public boolean hasMetServerWithoutReceipts() {
         return fetches.handover.hasMetServerWithoutReceipts();
     }
 
-    /** Any thread. The undelivered contents that a server has refused for their size since this process started. */
+    /**
+     * Returns the undelivered blobs that a server has rejected for their size since this process started. Any thread.
+     */
     public Set<AttachmentId> tooLargeForServer() {
         return fetches.handover.outgoing.tooLarge();
     }
 
-    /** Any thread. The contents whose files this process has found damaged. */
+    /** Returns the blobs whose files this process has found damaged. Any thread. */
     public Set<AttachmentId> damaged() {
         return inventory.damaged.ids();
     }
 
-    /** The number and the size of the complete contents, and the number of those that documents refer to in vain. */
+    /** The number and the size of the complete blobs, and the number of referenced blobs that are missing. */
     public record Totals(long count, long bytes, long missing) {}
 
-    /** Any thread but the loop: it reads the row of every content. */
+    /** Reads the row of every blob, so it must run off the loop. */
     public Totals totals() {
         long count = 0;
         long bytes = 0;
@@ -181,17 +183,17 @@ public final class Attachments implements SideChannel {
         return new Totals(count, bytes, missing.count());
     }
 
-    /** What became of an {@link #add}. */
+    /** The outcome of an {@link #add}. */
     public sealed interface Added {
-        /** It is durable and pinned. */
+        /** The blob is durable and pinned. */
         record Kept(Content content) implements Added {}
 
         record Failed(Throwable cause) implements Added {}
     }
 
     /**
-     * Makes an attachment of an upload that has ended. What is here already is not kept twice. Whoever uploads closes
-     * the upload afterwards.
+     * Stores a finished upload as a blob. A blob that is here already is not stored twice. The caller closes the upload
+     * afterwards.
      */
     public void add(Upload upload, Consumer<Added> done) {
         AttachmentId id = upload.id();
@@ -239,7 +241,7 @@ public final class Attachments implements SideChannel {
         });
     }
 
-    /** The caller gets its content even if announcing it fails on a read. */
+    /** Passes the blob to the caller, even if a failed read prevents announcing it. */
     private void keep(Content content, Consumer<Added> done) {
         try {
             fetches.arrived(content.id());
@@ -254,10 +256,10 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Takes back an {@link #add} whose document will not be written. The content stays if it was here before, or
-     * somebody else has added it too, or a document refers to it.
+     * Undoes an {@link #add} whose document will not be written. The blob stays if it was here before, if another
+     * upload has added it too, or if a document refers to it.
      *
-     * @param done called when it is gone or stays. The pin is released either way
+     * @param done called once the blob is deleted or known to stay. The pin is released in both cases
      */
     public void withdraw(AttachmentId id, Runnable done) {
         boolean isOnlyUpload = withdrawable.contains(id);
@@ -279,7 +281,7 @@ public final class Attachments implements SideChannel {
         }
         if (decided instanceof Decided.Failed(Throwable cause)) {
             unpin(id);
-            // Its file has no row now, and goes at the next start.
+            // The file has no row now, so the next start deletes it.
             done.accept(new Added.Failed(cause));
         } else if (inventory.isDamaged(id)) {
             unpin(id);
@@ -292,7 +294,7 @@ public final class Attachments implements SideChannel {
         }
     }
 
-    /** The content, pinned, if all of it is here and this peer's login may see it. */
+    /** Pins and returns the blob. Returns null unless the blob is complete and this peer's login may see it. */
     public @Nullable Content find(AttachmentId id) {
         if (collector.isLeaving(id, () -> {}) || isHidden(id)) {
             return null;
@@ -304,16 +306,16 @@ public final class Attachments implements SideChannel {
         return content;
     }
 
-    /** A handle or a transfer of the former user may still hold a content, so a pin does not show it. */
+    /** A pin does not make a blob visible, because it may belong to a handle or a transfer of the former user. */
     private boolean isHidden(AttachmentId id) {
         return collector.isDiscarded(id) || (!collector.isUnattached(id) && fetches.handover.hides(id));
     }
 
     /**
-     * Records that a restricted credential has supplied a content that is pinned here, so that it may write tokens for
-     * it.
+     * Records that a restricted credential has supplied a blob that is pinned here, so that the credential may write
+     * tokens for it.
      *
-     * @param done called with null once that is durable, or with the failure
+     * @param done called with null once the record is durable, or with the failure
      */
     public void recordUpload(AttachmentId id, Permissions uploader, Consumer<@Nullable Throwable> done) {
         writer.submit(
@@ -322,8 +324,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Deletes a content at once and erases it from the files, unless a document refers to it. One that is held is
-     * hidden, and goes when it is released.
+     * Deletes a blob at once and erases it from the files, unless a document refers to it. A blob that is in use is
+     * hidden, and deleted when it is released.
      */
     public void discard(AttachmentId id) {
         collector.discard(id);
@@ -335,8 +337,8 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Pins a content for a handle that the application has already, perhaps from an earlier process. Null if the
-     * content is gone.
+     * Pins a blob for a handle that the application already has, perhaps from an earlier process. Returns null if the
+     * blob is gone.
      *
      * @param wasAdded whether the handle came from {@link #add}, so that the application may be about to write its
      *     token
@@ -352,7 +354,7 @@ public final class Attachments implements SideChannel {
         return content;
     }
 
-    /** One more holder of a content that is pinned already. */
+    /** Adds a further pin to a blob that is pinned already. */
     public void pin(AttachmentId id) {
         pins.add(id);
     }
@@ -364,10 +366,10 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Wants a content to be here. The listener is told soon when it is, else when it has come, from whichever remote
-     * peer has it, however long that takes.
+     * Fetches a blob from any remote peer that has it, however long that takes. If the blob is here, the fetch
+     * completes without a transfer.
      *
-     * @param length what the token says
+     * @param length the length in the token
      */
     public void fetch(AttachmentId id, long length, FetchListener listener) {
         if (collector.isLeaving(id, () -> fetch(id, length, listener))) {
@@ -386,7 +388,7 @@ public final class Attachments implements SideChannel {
         }
     }
 
-    /** The listener is told nothing more. */
+    /** Removes a listener, which then receives no further event. */
     public void cancel(AttachmentId id, FetchListener listener) {
         fileChecks.cancel(id, listener);
         fetches.cancel(id, listener);
@@ -413,7 +415,7 @@ public final class Attachments implements SideChannel {
         }
     }
 
-    /** The database closes: what is in flight fails with this. */
+    /** Fails all fetches with this cause, because the database closes. */
     public void close(IbidException cause) {
         fileChecks.close(cause);
         fetches.close(cause);

@@ -39,7 +39,7 @@ final class AutoFetch {
     private static final long TICK_MS = 1_000;
     private static final long FIRST_RETRY_MS = 10_000;
 
-    /** A content that was found but could not be stored should arrive soon after the disk has space again. */
+    /** A blob that was found but could not be stored should arrive soon after the disk has space again. */
     private static final long STORAGE_RETRY_MS = 3_000;
 
     private final Inventory inventory;
@@ -58,7 +58,7 @@ final class AutoFetch {
     private @Nullable Sweep newcomerSweep;
     private @Nullable Sweep retrySweep;
 
-    /** Whether a content may be missing that no queue, attempt or running sweep will deal with. */
+    /** Whether a blob may be missing that no queue, attempt or running sweep covers. */
     private boolean mayMissContents = true;
 
     private long nextNewcomerSweepMs;
@@ -159,7 +159,7 @@ final class AutoFetch {
         keepTicking();
     }
 
-    /** Starts attempts for the sweep's next contents while there is space; whether the sweep is over. */
+    /** Starts attempts for the sweep's next blobs while there is capacity. Returns whether the sweep is over. */
     private boolean advance(Sweep sweep, int ttl) {
         if (sweep.peers().isEmpty() || sweep.hasFailed()) {
             missed();
@@ -209,7 +209,7 @@ final class AutoFetch {
 
     // ---- time
 
-    /** A content stays missing for now. */
+    /** Notes that a blob stays missing for now, and schedules a retry. */
     void missed() {
         mayMissContents = true;
         if (retry == null) {
@@ -257,7 +257,7 @@ final class AutoFetch {
         proceed();
     }
 
-    /** One try to fetch one content from some peers. */
+    /** One attempt to fetch one blob from some peers. */
     private final class Attempt implements FetchListener {
         private final AttachmentId id;
         private final int ttl;
@@ -280,8 +280,8 @@ final class AutoFetch {
         }
 
         /**
-         * On a slow link even the first response takes long, so a peer that has not answered has as long as a stalled
-         * one.
+         * Returns whether to give up. On a slow link even the first response takes long, so a peer that has not
+         * responded gets as much time as a stalled one.
          */
         boolean isHopeless() {
             long idleMs = fetches.now() - Math.max(startedMs, fetches.lastDataMs(id));

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes the attachment channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but
- * {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
+ * Encodes and decodes the frames of the attachment channel (docs/internals/side-channels.md). Decoding throws only
+ * {@link MalformedException}, and allocates no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {
     static final int TTL_MAX = 5;
@@ -49,7 +49,7 @@ final class BlobCodec {
 
     private BlobCodec() {}
 
-    /** One message as a frame. */
+    /** Returns a frame with one message. */
     static byte[] frame(BlobMessage message) {
         ByteWriter out = ChannelId.ATTACHMENTS.newFrame(128);
         switch (message) {
@@ -103,7 +103,7 @@ final class BlobCodec {
         return out.toByteArray();
     }
 
-    /** The beginning of the blob of a message that earlier releases skip. */
+    /** Begins the body of a message that earlier releases skip. */
     private static ByteWriter body(BlobMessage message) {
         return new ByteWriter().bytes(message.id().bytes());
     }
@@ -117,7 +117,7 @@ final class BlobCodec {
         return offer.version().write(out).u8(offer.ttl()).u8(flags).toByteArray();
     }
 
-    /** A part of a message's bytes as a frame. */
+    /** Returns a frame with a part of a DATA message's bytes. */
     static byte[] data(BlobMessage.Data data, int offset, int count) {
         byte[] frame = room(data.id(), data.chunk(), data.offset() + offset, count);
         System.arraycopy(data.array(), data.from() + offset, frame, frame.length - count, count);
@@ -125,8 +125,8 @@ final class BlobCodec {
     }
 
     /**
-     * The frame of a piece of a chunk whose bytes are still to be put into its end: most of what is sent is this, and
-     * is not copied.
+     * Returns a DATA frame whose last {@code count} bytes the caller must fill. Most traffic is chunks, and this spares
+     * them a copy.
      */
     static byte[] room(AttachmentId id, int chunk, int offset, int count) {
         byte[] head = start(ChannelId.ATTACHMENTS.newFrame(64), DATA, id)
@@ -154,7 +154,7 @@ final class BlobCodec {
         }
     }
 
-    /** The messages of a frame. */
+    /** Decodes the messages of a frame. */
     static List<BlobMessage> messages(byte[] frame) {
         List<BlobMessage> messages = new ArrayList<>();
         ByteReader in = ChannelId.ATTACHMENTS.body(frame);
@@ -276,7 +276,7 @@ final class BlobCodec {
         return new DocumentKey(collection, DocumentId.ofBytes(blob(in, DocumentId.BYTES_MAX)));
     }
 
-    /** Ranges within so many chunks, apart from each other and in order. */
+    /** Reads ranges that ascend, do not overlap, and lie within the given number of chunks. */
     private static List<BlobMessage.Range> ranges(ByteReader in, int chunks) {
         int size = in.count(2);
         if (ChannelThreshold.ATTACHMENT_OFFERED_RANGES.isExceededBy(size)) {

@@ -6,29 +6,29 @@ import io.ibid.core.store.record.DocumentKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What two peers say to each other about the contents of attachments. Arrays belong to the message. */
+/** The messages that two peers exchange about blobs. A message owns its arrays. */
 sealed interface BlobMessage {
 
     AttachmentId id();
 
     /**
-     * I want this content: tell me what you have of it, now and later.
+     * Asks the receiver to announce which chunks of the blob it has, now and whenever that changes.
      *
-     * @param ttl how many hops further it may be looked for
-     * @param reference a document in which the sender has found the token, for those who check permissions
+     * @param ttl how many hops further the receiver may search for the blob
+     * @param reference a document in which the sender has found the token, for receivers that check permissions
      */
     record Want(AttachmentId id, int ttl, @Nullable DocumentKey reference) implements BlobMessage {}
 
-    /** I do not want it any more. */
+    /** Withdraws a {@link Want}. */
     record Drop(AttachmentId id) implements BlobMessage {}
 
-    /** Nothing of it can be had here, for the time being. */
+    /** The sender cannot serve any part of the blob for now. */
     record None(AttachmentId id) implements BlobMessage {}
 
     /**
-     * These chunks can be had here, and the hashes of all.
+     * The sender can serve these chunks, and the hashes of all chunks.
      *
-     * @param ranges null: all chunks
+     * @param ranges null for all chunks
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Have(
@@ -37,25 +37,25 @@ sealed interface BlobMessage {
             byte[] root,
             @Nullable List<Range> ranges) implements BlobMessage {}
 
-    /** Send me a page of the chunks' hashes. */
+    /** Requests a page of the chunks' hashes. */
     record AskHashes(AttachmentId id, int page) implements BlobMessage {}
 
     /**
      * A page of hashes.
      *
-     * @param path what proves it
+     * @param path the hashes that link the page to the root
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Hashes(AttachmentId id, int page, byte[] hashes, byte[] path) implements BlobMessage {}
 
-    /** Send me these chunks. Each is a credit for as many bytes: nothing else is sent. */
+    /** Requests chunks. This is also the flow control, because a peer sends only the chunks that were requested. */
     record Ask(AttachmentId id, Range chunks) implements BlobMessage {}
 
     /**
-     * A piece of a chunk; the pieces of one chunk come in order.
+     * A piece of a chunk. The pieces of one chunk arrive in order.
      *
-     * @param offset where it begins in the chunk
-     * @param array holds its bytes from {@code from} on; not copied, so that nobody may change it
+     * @param offset where the piece begins in the chunk
+     * @param array holds the piece from index {@code from} on. It is not copied, and must not be changed
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Data(AttachmentId id, int chunk, int offset, byte[] array, int from, int length) implements BlobMessage {}
@@ -73,18 +73,18 @@ sealed interface BlobMessage {
     @SuppressWarnings("ArrayRecordComponent")
     record Vouch(AttachmentId id, DocumentKey document, long length, byte[] root) implements BlobMessage {}
 
-    /** Send me one chunk from this offset on. */
+    /** Requests the rest of one chunk, from this offset on. */
     record AskRest(AttachmentId id, int chunk, int offset) implements BlobMessage {}
 
     /**
-     * The sender keeps the content until it gets a receipt.
+     * Offers an undelivered blob, which the sender keeps until it gets a receipt.
      *
-     * @param root proves, with the length, that the content's holder has made the offer
+     * @param root proves, with the length, that a holder of the blob has made the offer
      * @param version a version of the document that has the token
      * @param ttl how many hops further the offer may be forwarded
-     * @param isDue the document is delivered, so a receiver should not wait for it or for a demand
-     * @param isConfirmed the offer vouches for the token
-     * @param endsAtPeer a device that has the document may take the content in place of a server
+     * @param isDue whether the document is delivered, so that the receiver should wait neither for it nor for a demand
+     * @param isConfirmed whether the offer vouches for the token
+     * @param endsAtPeer whether a device that has the document may accept the blob in place of a server
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Offer(
@@ -99,7 +99,7 @@ sealed interface BlobMessage {
             boolean endsAtPeer)
             implements BlobMessage {
 
-        /** Only a server ends a forwarded offer. */
+        /** Returns the offer for the next hop. Only a server can accept a forwarded offer. */
         Offer forwarded() {
             return new Offer(id, document, length, root, version, ttl - 1, isDue, isConfirmed, false);
         }
@@ -107,21 +107,21 @@ sealed interface BlobMessage {
 
     /** The response to an offer. */
     record Receipt(AttachmentId id, DocumentKey document, Outcome outcome) implements BlobMessage {
-        /** In the order of their numbers on the wire. */
+        /** The outcomes, in the order of their numbers on the wire. */
         enum Outcome {
-            /** For now, for example because the disk is full. */
+            /** The receiver does not accept the blob for now, for example because its disk is full. */
             DECLINED,
             /** The content is durable. */
             STORED,
             /** A later version of the document has dropped the token. */
             OBSOLETE,
-            /** The server has no token of the content, and does not tell this login why. */
+            /** The server has no token of the blob, and does not reveal the reason to this login. */
             UNREFERENCED,
             /** The server keeps no content of this length. */
             TOO_LARGE
         }
     }
 
-    /** Chunks one after the other; at least one. */
+    /** One or more consecutive chunks. */
     record Range(int from, int count) {}
 }

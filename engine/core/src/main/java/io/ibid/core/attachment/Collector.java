@@ -30,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Deletes what nobody needs: contents that for the grace period no document has referred to and no handle, stream or
- * fetch has held, and parts whose fetch has not resumed for a day. A device counts these times in memory. A server's
- * period is long, so {@link UnreferencedContents} keeps it in the store.
+ * The garbage collector of blobs. It deletes a blob that no document has referred to, and no handle, stream or fetch
+ * has held, for the grace period. It also deletes a partial download that was not resumed for a day. A device counts
+ * these times in memory. A server's period is long, so {@link UnreferencedBlobs} keeps it in the store.
  *
- * <p>A worker searches. The loop decides whether a content is held, and the holder of the write lock whether it is
- * referenced. The rows go first and then the file, because a file without rows is deleted at the next start. Loop only.
+ * <p>A worker searches for candidates. The loop decides whether a blob is held, and the holder of the write lock
+ * whether it is referenced. The rows are deleted before the file, because the next start deletes a file without rows.
+ * Loop only.
  */
 final class Collector {
     private static final Logger LOG = Logs.of(Collector.class);
@@ -43,7 +44,8 @@ final class Collector {
     private static final long USUAL_INTERVAL_MS = 600_000;
 
     /**
-     * A long grace period is searched only this often, because each erasure makes a server compact its small contents.
+     * The number of searches within a long grace period. It is low because each erasure makes a server compact its
+     * small blobs.
      */
     private static final int SEARCHES_PER_GRACE = 30;
 
@@ -63,7 +65,7 @@ final class Collector {
      */
     private final SortedSet<AttachmentId> unattached = new TreeSet<>();
 
-    /** The contents that were discarded while something held them. */
+    /** The blobs that were discarded while they were in use. */
     private final SortedSet<AttachmentId> discarded = new TreeSet<>();
 
     private final boolean isServer;
@@ -72,7 +74,7 @@ final class Collector {
     private Timers.@Nullable Timer nextSearch;
     private boolean isExpiring;
 
-    /** How many backups are reading the contents. */
+    /** The number of backups that are reading the blobs. */
     private int pauses;
 
     record Candidate(AttachmentId id, BlobTable.Head head, boolean isReferenced) {}
@@ -93,13 +95,13 @@ final class Collector {
         this.unreferenced = new UnreferencedContents(inventory, published, writer, this);
     }
 
-    /** From now on it runs by itself. */
+    /** Starts the periodic search. */
     void start(LongSupplier setting) {
         graceMs = setting;
         searchSoon();
     }
 
-    /** The setting may have changed. */
+    /** Reschedules the search if the setting has changed. */
     void graceChanged() {
         if (nextSearch != null && graceMs.getAsLong() != scheduledForGraceMs) {
             nextSearch.cancel();
@@ -204,8 +206,8 @@ final class Collector {
     }
 
     /**
-     * Deletes the content without the usual grace, unless a document refers to it. That waits while it is held or
-     * collection is paused.
+     * Deletes the blob without a grace period, unless a document refers to it. The deletion waits while the blob is
+     * held or the collection is paused.
      */
     void discard(AttachmentId id) {
         discarded.remove(id);
@@ -234,7 +236,7 @@ final class Collector {
         }
     }
 
-    /** Whether only a holder keeps the content from being deleted. */
+    /** Returns whether the blob is discarded, and only remains because it is in use. */
     boolean isDiscarded(AttachmentId id) {
         return discarded.contains(id) && !isReferenced(id);
     }
@@ -246,9 +248,9 @@ final class Collector {
     }
 
     /**
-     * Discards the contents that no document refers to, a page of rows at a time.
+     * Discards the blobs that no document refers to, a page of rows at a time.
      *
-     * @param last the content before them; null to start with the first
+     * @param last the last blob of the previous page; null for the first page
      */
     void discardUnreferenced(@Nullable AttachmentId last, Consumer<@Nullable Throwable> done) {
         List<BlobTable.Entry> page = new ArrayList<>();
@@ -299,10 +301,10 @@ final class Collector {
     }
 
     /**
-     * Erases those of the contents that nothing holds, no document refers to, and whose {@link Grace} is due. It counts
-     * the others as kept.
+     * Erases those of the blobs that are not held, not referenced, and whose {@link Grace} is due. The others are
+     * counted as kept.
      *
-     * @param isDue asked now, so that a content which stays is never hidden, and again under the write lock
+     * @param isDue called now, so that a blob which stays is never hidden, and again under the write lock
      */
     void erase(List<Candidate> contents, Predicate<Grace> isDue, Consumer<Erasure> done) {
         List<Candidate> free = contents.stream()
@@ -333,10 +335,7 @@ final class Collector {
                 .begin();
     }
 
-    /**
-     * Deletes contents that nothing holds, with one write. Whoever wants to add or fetch one of them waits until it has
-     * ended.
-     */
+    /** Deletes unused blobs with one write. An upload or a fetch of one of them waits until the deletion has ended. */
     private final class Deletion {
         private final List<Candidate> contents;
         private final Predicate<Grace> isDue;
@@ -383,7 +382,7 @@ final class Collector {
             return erases ? head.localState(removals) : head.beside(removals);
         }
 
-        /** A part may have become whole since the search, and is then judged anew. */
+        /** A partial download may have become complete since the search. It then stays until the next search. */
         private boolean mayRemove(Head head, Candidate content) {
             BlobTable.Head present = inventory.table.head(content.id());
             return present != null
@@ -434,7 +433,7 @@ final class Collector {
         }
     }
 
-    /** Whether the content is being deleted right now. Then the task runs when it is gone. */
+    /** Returns whether the blob is being deleted right now. If so, the task runs when the deletion has ended. */
     boolean isLeaving(AttachmentId id, Runnable whenGone) {
         List<Runnable> waiting = leaving.get(id);
         if (waiting == null) {

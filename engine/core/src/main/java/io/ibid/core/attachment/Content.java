@@ -9,8 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a content that is whole here, and checks each chunk of a file against its hash. Any thread; the reader has it
- * pinned.
+ * Reads a complete blob, and checks each chunk of a file against its hash. Any thread may read while it holds a pin.
  */
 public final class Content {
     private final BlobTable table;
@@ -43,11 +42,10 @@ public final class Content {
     }
 
     /**
-     * Bytes of the content.
+     * Returns {@code count} bytes, or fewer at the end of the blob.
      *
-     * @return {@code count} of them, fewer at the end of the content
-     * @throws IbidException {@code store/attachment-not-found} when they are gone, {@code store/corrupt} when they are
-     *     damaged, {@code store/backend} when they cannot be read
+     * @throws IbidException {@code store/attachment-not-found} if the bytes are gone, {@code store/corrupt} if they are
+     *     damaged, {@code store/backend} if they cannot be read
      */
     public byte[] read(long offset, int count) {
         byte[] bytes = new byte[(int) Math.clamp(head.length() - offset, 0L, (long) count)];
@@ -69,12 +67,12 @@ public final class Content {
         return bytes;
     }
 
-    /** Whether a read needs no download from an object store. Blocks for the local disk only. */
+    /** Returns whether a read needs no download from an object store. Blocks only for the local disk. */
     boolean isLocal() {
         return !head.isFile() || blobs.isLocal(id.toString());
     }
 
-    /** For several reads by one thread. Throws like {@link #read}. */
+    /** Opens the blob for several reads by one thread. Throws like {@link #read}. */
     Opened open() {
         if (head.isFile()) {
             return new OpenedFile();
@@ -98,7 +96,7 @@ public final class Content {
                 ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The content of the attachment " + id + " is " + how);
     }
 
-    /** The bytes at hand: in a file or in an array. */
+    /** An open blob, whose bytes are in a file or in an array. */
     interface Opened extends AutoCloseable {
         void readChunk(int chunk, byte[] into, int at);
 
@@ -142,7 +140,10 @@ public final class Content {
             }
         }
 
-        /** An I/O error or a failed download may pass, so the next read tries again. */
+        /**
+         * Reports a failure that means damage. An I/O error or a failed download may be transient, so the next read
+         * tries again.
+         */
         private IbidException reported(IbidException failure) {
             ErrorCode code = failure.code();
             if ((code == ErrorCode.STORE_CORRUPT || code == ErrorCode.STORE_ATTACHMENT_NOT_FOUND) && isLocal()) {

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all contents of a database that nobody else has open, and names those that are not what their ids say. One use;
+ * Reads all blobs of a database that no other process has open, and reports those that do not match their ids. One use;
  * blocks.
  */
 public final class ContentCheck {
@@ -33,7 +33,7 @@ public final class ContentCheck {
         this.blobs = blobs;
     }
 
-    /** What is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is. */
+    /** Returns the faults, at most {@link DiskThreshold#CHECK_FINDINGS}. */
     public static List<Finding> run(BlobTable table, Blobs blobs) {
         ContentCheck check = new ContentCheck(table, blobs, true);
         check.all();
@@ -58,7 +58,7 @@ public final class ContentCheck {
         } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
     }
 
-    /** Null if the content is intact. */
+    /** Returns a description of the blob's fault, or null if the blob is intact. */
     @Nullable
     String problem(AttachmentId id, BlobTable.Head head) {
         if (head.length() < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(head.length())) {

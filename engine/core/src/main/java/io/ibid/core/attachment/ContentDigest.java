@@ -30,7 +30,7 @@ public final class ContentDigest {
         chunkBytes = 0;
     }
 
-    /** The id of all bytes that were added. */
+    /** Returns the id of all bytes that were added. */
     public AttachmentId finish() {
         if (chunkBytes > 0) {
             endChunk();

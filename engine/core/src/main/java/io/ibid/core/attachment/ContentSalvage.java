@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a salvage that repairs the table of attachments. A content's id is its hash, so the rows of an intact
- * content are computed again. A content that is gone is forgotten, so that it can be fetched again. One use; blocks.
+ * The part of a salvage that repairs the table of attachments. A blob's id is its hash, so the rows of an intact blob
+ * can be computed again. The rows of a lost blob are removed, so that it can be fetched again. One use; blocks.
  */
 public final class ContentSalvage {
     private final DamagedTables tables;
@@ -29,7 +29,7 @@ public final class ContentSalvage {
     private final TreeHash hash = new TreeHash();
     private final long commit;
 
-    /** Several rows of one content follow each other. */
+    /** Avoids repeated work for the consecutive rows of one blob. */
     private @Nullable AttachmentId lastVisited;
 
     /** @param readsFiles whether to read also the files whose rows are intact, which takes long */
@@ -161,7 +161,7 @@ public final class ContentSalvage {
         }
     }
 
-    /** Its commit would otherwise never count as synced. */
+    /** Removes the entry and lists its loss, because its commit would otherwise never count as synced. */
     private void giveUp(UndeliveredContents.Entry entry, String detail) {
         entry.removals().forEach(removal -> removal.writeTo(tables.batch(), commit));
         tables.lose(entry.loss(detail));

@@ -33,13 +33,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Adds the {@link UndeliveredContents} that no local commit adds, and removes those that are delivered. Loop only.
+ * Maintains the {@link UndeliveredBlobTable}: adds the entries that no local commit adds, and removes those that are
+ * delivered. Loop only.
  *
  * <ul>
- *   <li>A content that arrives from a device may have its last copy here, so a relay or a regional server answers for
- *       it too.
- *   <li>An <i>audit</i> treats every content as undelivered, because nobody knows better: in a folder of an earlier
- *       release, and for a server's store that this one has not met, as after a restore.
+ * <li>A blob that arrives from a device may have its last copy here, so a relay or a regional server must deliver it
+ *     too.
+ * <li>An <i>audit</i> marks every blob as undelivered when its state is unknown: in a folder of an earlier release, and
+ *     for a server's store that this store has not met, as after a restore.
  * </ul>
  */
 final class Custody {
@@ -56,7 +57,7 @@ final class Custody {
      */
     private final SortedSet<byte[]> emptyAudits = new TreeSet<>(Arrays::compare);
 
-    /** @param discard deletes a content that nothing needs */
+    /** @param discard deletes a blob that is no longer needed */
     Custody(Supplier<Published> published, Writer writer, Destinations destinations, Consumer<AttachmentId> discard) {
         this.published = published;
         this.writer = writer;
@@ -88,7 +89,7 @@ final class Custody {
                 });
     }
 
-    /** Audits the contents once for each occasion, and then calls back. */
+    /** Audits the blobs, unless that was done for this occasion. The callback runs only if an audit was written. */
     void audit(byte[] occasion, Inventory inventory, Runnable done) {
         try (Published now = published.get()) {
             if (new UndeliveredContents(now.image()).wasAudited(occasion)) {
@@ -107,7 +108,7 @@ final class Custody {
         });
     }
 
-    /** Holds the write lock throughout, so that no eviction gets ahead of it. */
+    /** Holds the write lock throughout, so that no eviction can overtake the audit. */
     private static Change audit(Head head, byte[] occasion) {
         Published newest = head.newest();
         List<SidePut> puts = new ArrayList<>(List.of(UndeliveredContents.audit(occasion)));
@@ -142,10 +143,10 @@ final class Custody {
     }
 
     /**
-     * Writes the rows of a content that has become whole, together with its entries.
+     * Writes the rows of a blob that has become complete, together with its entries.
      *
-     * @param isOnServer whether a server is known to have it
-     * @param offers the accepted offers of the content, whose documents need not be here
+     * @param isOnServer whether a server is known to have the blob
+     * @param offers the accepted offers of the blob, whose documents need not be here
      */
     void store(
             AttachmentId id,
@@ -192,7 +193,7 @@ final class Custody {
         replace(entry, new Entry(entry.id(), entry.document(), 0, entry.version(), entry.author()).puts(), done);
     }
 
-    /** Does nothing if the token was added again meanwhile. */
+    /** Replaces an entry, unless its token was added again meanwhile. */
     private void replace(Entry entry, List<SidePut> puts, Runnable done) {
         writer.submit(
                 head -> entry.equals(new UndeliveredContents(head.newest().image()).get(entry.id(), entry.document()))
@@ -207,7 +208,9 @@ final class Custody {
                 });
     }
 
-    /** A content that this peer's user may not read goes with its last entry, without the usual grace. */
+    /**
+     * Discards a blob that has lost an entry, without a grace period, if this peer's user may not read its document.
+     */
     void discardIfForbidden(Reference removed) {
         try (Published now = published.get()) {
             if (destinations.mayRead(now, removed.document())) {
@@ -217,7 +220,7 @@ final class Custody {
         discard.accept(removed.id());
     }
 
-    /** Whether the content is here only for the delivery of documents that this peer's user may not see. */
+    /** Returns whether the blob is here only for the delivery of documents that this peer's user may not see. */
     boolean hides(AttachmentId id) {
         try (Published now = published.get()) {
             Predicate<DocumentKey> shows = document -> now.record(document) != null

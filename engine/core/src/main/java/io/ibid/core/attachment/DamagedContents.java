@@ -44,12 +44,12 @@ final class DamagedContents {
         listener = onDamaged;
     }
 
-    /** Any thread. A view. */
+    /** Returns a live view. Any thread. */
     Set<AttachmentId> ids() {
         return Collections.unmodifiableSet(ids);
     }
 
-    /** Any thread. Returns where a read that begins now reports damage. */
+    /** Returns the callback to which a read that begins now reports damage. Any thread. */
     Consumer<IbidException> reporter(AttachmentId id) {
         long begunIn = generation.get();
         return damage -> timers.after(0, () -> {
@@ -67,7 +67,7 @@ final class DamagedContents {
         }
     }
 
-    /** The content's file was replaced or deleted. */
+    /** Forgets the damage, because the blob's file was replaced or deleted. */
     void remove(AttachmentId id) {
         generation.incrementAndGet();
         ids.remove(id);

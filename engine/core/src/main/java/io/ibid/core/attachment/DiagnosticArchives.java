@@ -12,7 +12,7 @@ public final class DiagnosticArchives {
     /** The first file of a support bundle. A tar archive begins with that name. */
     public static final String FIRST_FILE = "config_snapshot.json";
 
-    /** How much of a content {@link #beginsOne} needs. */
+    /** The number of leading bytes that {@link #beginsOne} needs. */
     public static final int START_BYTES = FIRST_FILE.length();
 
     private static final byte[] GZIP = {0x1f, (byte) 0x8b};

@@ -23,7 +23,7 @@ public sealed interface Erasure {
     /** @param document one of those that refer to the content */
     record Referenced(DocumentKey document) implements Erasure {}
 
-    /** @param reason what needs the contents for now */
+    /** @param reason why the blobs are needed for now */
     record Busy(String reason) implements Erasure {}
 
     record Failed(Throwable cause) implements Erasure {}

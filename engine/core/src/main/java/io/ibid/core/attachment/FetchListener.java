@@ -1,17 +1,17 @@
 package io.ibid.core.attachment;
 
-/** Told how a fetch goes: any number of {@link #progress}, then at most one of the others. On the loop. */
+/** Receives the events of a fetch on the loop: any number of {@link #progress}, and then at most one of the others. */
 public interface FetchListener {
 
-    /** So many bytes of the content are here. */
+    /** Reports how many bytes of the blob are here. */
     void progress(long bytes, long length);
 
-    /** All of it is here. It is pinned for the listener, which unpins it with {@link Attachments#unpin}. */
+    /** The blob is complete. It is pinned for the listener, which must release that pin. */
     void completed(Content content);
 
-    /** No document refers to it any more. */
+    /** No document refers to the blob any more. */
     void deleted();
 
-    /** It cannot come. */
+    /** The fetch has failed. */
     void failed(Throwable cause);
 }

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * All fetches of one database and the remote peers that they may come from. Remote peers are asked at once, and every
- * few seconds anew as long as they have nothing; together the fetches keep a bounded number of requests in flight,
- * taking turns. Loop only.
+ * All fetches of one database, and the remote peers that can serve them. A remote peer is asked at once, and again
+ * every few seconds while it has nothing. The fetches share a bounded number of requests in flight, in round-robin
+ * order. Loop only.
  */
 final class Fetches {
     private static final Logger LOG = Logs.of(Fetches.class);
@@ -62,7 +62,7 @@ final class Fetches {
     private Assignment assignment = Assignment.IDLE;
     private int ticks;
 
-    /** Whether the last fetch could not be stored. Retries on a full disk are not logged again. */
+    /** Whether the last fetch could not be stored. Retries on a full disk are then not logged again. */
     private boolean isFailing;
 
     private Timers.@Nullable Timer ticking;
@@ -99,7 +99,7 @@ final class Fetches {
         return inventory.env.clock().monotonicMs();
     }
 
-    /** Reports remote peers and their responses to it from now on. */
+    /** From now on, reports the remote peers and their responses to the observer. */
     void reportTo(AutoFetch observer) {
         autoFetch = observer;
         peers.forEach(observer::connected);
@@ -142,12 +142,12 @@ final class Fetches {
         }
     }
 
-    /** What is here of the content has changed. */
+    /** Announces the chunks that are here now to the remote peers that want the blob. */
     void announce(AttachmentId id) {
         peers.forEach(peer -> peer.announce(id));
     }
 
-    /** Downloads the file of a content from the object store, and then announces it to those who want it. */
+    /** Downloads a blob's file from the object store, and then announces it to the remote peers that want it. */
     void makeLocal(Content content) {
         AttachmentId id = content.id();
         if (collector.isLeaving(id, () -> {}) || inventory.content(id) == null || !becomingLocal.add(id)) {
@@ -185,7 +185,7 @@ final class Fetches {
         fetch.add(listener, length);
     }
 
-    /** Asks only these remote peers, besides those that another listener has named. */
+    /** Asks only these remote peers, and those that another listener of the blob has named. */
     void fetchFrom(Collection<AttachmentPeer> audience, int ttl, AttachmentId id, FetchListener listener) {
         start(id, ttl).add(listener, Fetch.ANY_LENGTH);
         List.copyOf(audience).forEach(peer -> include(peer, id));
@@ -204,7 +204,7 @@ final class Fetches {
         }
     }
 
-    /** A new fetch asks nobody yet. */
+    /** Returns the running fetch, or a new one that asks no remote peer yet. */
     private Fetch start(AttachmentId id, int ttl) {
         Fetch fetch = byId.computeIfAbsent(id, any -> new Fetch(this, id, ttl));
         fetch.ttl = Math.max(fetch.ttl, ttl);
@@ -219,7 +219,7 @@ final class Fetches {
         }
     }
 
-    /** A remote peer wants what is not here: looks for it, since a document here refers to it. */
+    /** Fetches a missing blob for a remote peer that wants it. */
     void relay(AttachmentId id, int ttl) {
         Fetch running = byId.get(id);
         if (running != null) {
@@ -243,7 +243,7 @@ final class Fetches {
         return fetch != null && fetch.isOffered();
     }
 
-    /** When a piece of the content last arrived. */
+    /** Returns the time at which the last piece of the blob arrived. */
     long lastDataMs(AttachmentId id) {
         Fetch fetch = byId.get(id);
         return fetch == null ? Long.MIN_VALUE : fetch.lastDataMs;
@@ -260,7 +260,7 @@ final class Fetches {
         return fetch == null ? null : fetch.download();
     }
 
-    /** What of a content in flight can be had here; null while no source is known. */
+    /** Returns the HAVE for a blob that is being fetched, or null while no source is known. */
     BlobMessage.@Nullable Have have(AttachmentId id) {
         PartialDownload download = download(id);
         if (download == null) {
@@ -296,7 +296,7 @@ final class Fetches {
         }
     }
 
-    // ---- what is in flight
+    // ---- requests in flight
 
     boolean isFull() {
         return ChannelThreshold.ATTACHMENT_IN_FLIGHT_REQUESTS.isReachedBy(inFlight);
@@ -313,7 +313,7 @@ final class Fetches {
         }
     }
 
-    /** Lets the fetches ask for what they lack, in turns, until nobody can. */
+    /** Lets the fetches send requests in round-robin order, until none can send another. */
     void assign() {
         boolean isNested = assignment != Assignment.IDLE;
         assignment = Assignment.REPEAT;
@@ -370,8 +370,8 @@ final class Fetches {
     }
 
     /**
-     * Of a content that only remote peers want, the hops that it is looked for on shrink with every round of asking, so
-     * that two remote peers that want it only for each other come to an end.
+     * Ends a fetch that is no longer wanted, and returns whether it did. If only remote peers want the blob, its hop
+     * limit shrinks with each round of WANTs. So two peers that want the blob only for each other eventually stop.
      */
     private boolean endUnlessWanted(Fetch fetch) {
         if (fetch.hasListeners() || fetch.isFinishing()) {
@@ -409,8 +409,8 @@ final class Fetches {
     }
 
     /**
-     * All chunks are here. The pin keeps the file from being deleted before its rows are written, even if the fetch
-     * ends.
+     * Makes a download durable that has all chunks. The pin keeps the file from being deleted before its rows are
+     * written, even if the fetch ends.
      */
     void finish(Fetch fetch, PartialDownload download) {
         pins.add(fetch.id);
@@ -435,7 +435,7 @@ final class Fetches {
         });
     }
 
-    /** The content has come another way. */
+    /** Completes the fetch of a blob that an upload has stored. */
     void arrived(AttachmentId id) {
         Fetch fetch = byId.get(id);
         if (fetch != null) {
@@ -463,8 +463,8 @@ final class Fetches {
     }
 
     /**
-     * Writes down a part of a content, unless all of it has come another way. A damaged content keeps its rows, and so
-     * its file.
+     * Writes the checkpoint of a partial download, unless an upload has stored the complete blob meanwhile. A damaged
+     * blob keeps its rows, and so its file.
      */
     void save(AttachmentId id, List<SidePut> puts, Consumer<Decided> done) {
         writer.submitContent(
@@ -475,12 +475,12 @@ final class Fetches {
                 done);
     }
 
-    /** Reports whether all that was written so far has become durable. */
+    /** Reports whether all earlier writes have become durable. */
     void awaitFsync(Consumer<Boolean> done) {
         writer.submitContent(head -> Change.NOTHING, decided -> done.accept(!(decided instanceof Decided.Failed)));
     }
 
-    /** The database closes. */
+    /** Fails all fetches, because the database closes. */
     void close(IbidException cause) {
         handover.outgoing.close();
         if (autoFetch != null) {

@@ -14,7 +14,7 @@ import java.util.Set;
  * missing at once, and the same fetch replaces it. Loop only.
  */
 final class FileChecks {
-    /** Of a longer file only the last chunk is read, which shows whether it is gone or truncated. */
+    /** Of a longer file only the last chunk is read, which shows whether the file is gone or truncated. */
     private static final int WHOLE_FILE_BYTES = 8 << 20;
 
     private static final int REMEMBERED = 4_096;
@@ -34,15 +34,15 @@ final class FileChecks {
     }
 
     /**
-     * Reads a pinned content, which reports any damage itself.
+     * Reads a pinned blob, which reports any damage itself.
      *
      * @param release runs in any case
-     * @param next runs after that, unless the listener was cancelled
+     * @param next runs after {@code release}, unless the listener was cancelled
      */
     void check(Content content, FetchListener listener, Runnable release, Runnable next) {
         Waiting fetch = new Waiting(content.id(), listener);
         waiting.add(fetch);
-        // The report of damage is a timer too, so it comes first. Any other failure is met again by the app's own read.
+        // The report of damage is a timer too, so it runs first. The app's own read meets any other failure again.
         env.offload()
                 .run(
                         () -> read(content),
@@ -55,7 +55,7 @@ final class FileChecks {
                         }));
     }
 
-    /** The file needs no check, because it was just read or written. */
+    /** Notes that the file needs no check, because it was just read or written. */
     void trust(AttachmentId id) {
         if (checked.add(id) && checked.size() > REMEMBERED) {
             checked.remove(checked.iterator().next());

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Connects the parts that deliver contents: {@link Custody} records what this store answers for, {@link OutgoingOffers}
- * offers it, and the {@link IncomingOffers} of the next peer fetch it or forward the offer. See
+ * Connects the parts that deliver blobs. {@link UndeliveredBlobs} records which blobs this store must deliver, and
+ * {@link OutgoingOffers} offers them. The next peer's {@link IncomingOffers} fetch a blob or forward its offer. See
  * docs/guide/attachments.md. Loop only.
  */
 final class Handover {
-    /** The occasion of the audit of a folder that an earlier release has written. */
+    /** The occasion for auditing a folder that an earlier release has written. */
     private static final byte[] FOLDER = {};
 
     final Routes routes;
@@ -71,13 +71,16 @@ final class Handover {
         outgoing.disconnected(peer);
     }
 
-    /** This peer may have offered a content itself and forwarded another peer's offer of it. */
+    /**
+     * Passes a receipt to both sides, because this peer may have offered a blob itself and also forwarded an offer of
+     * it.
+     */
     void on(AttachmentPeer peer, BlobMessage.Receipt receipt) {
         incoming.on(peer, receipt);
         outgoing.on(peer, receipt);
     }
 
-    /** Writes the rows of a content that has become whole; see {@link Custody#store}. */
+    /** See {@link UndeliveredBlobs#store}. */
     void store(AttachmentId id, List<SidePut> rows, boolean isOnServer, Consumer<Decided> done) {
         if (fetches.inventory.isDamaged(id)) {
             fetches.inventory.damaged.remove(id); // the new file is durable, and the rows stay the same

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers each offer of an undelivered content with one receipt. A peer at which the delivery can end fetches the
- * content first. Any other forwards the offer toward a server and the receipt back; meanwhile the offer counts as a
+ * Responds to each offer of an undelivered blob with one receipt. A peer at which the delivery can end fetches the blob
+ * first. Any other peer forwards the offer toward a server, and the receipt back. Meanwhile the offer counts as a
  * reference, so that a relay needs no document. Nothing is stored, because the sender offers again in its next session.
  * Loop only.
  */
@@ -88,7 +88,7 @@ final class IncomingOffers {
         }
     }
 
-    /** Returns null if it has accepted the offer, whose receipt then follows later. */
+    /** Returns the outcome for the receipt, or null if the offer is accepted and its receipt follows later. */
     private @Nullable Outcome decide(AttachmentPeer peer, Offer offer) {
         ChannelLink link = peer.link();
         DocumentKey document = offer.document();
@@ -101,7 +101,7 @@ final class IncomingOffers {
                     && offer.version().isDroppedBy(record, offer.id())) {
                 return Outcome.OBSOLETE;
             }
-            // A server may have evicted the document, and the sender cannot know that nobody needs the content.
+            // A server may have evicted the document, and the sender cannot know that the blob is no longer needed.
             boolean isNeeded = destinations.isServer()
                     ? now.refersTo(document, offer.id()) || (offer.isDue() && link.mayWrite(document))
                     : offer.endsAtPeer()
@@ -200,8 +200,8 @@ final class IncomingOffers {
     }
 
     /**
-     * A content is readable here before its fsync, so STORED waits for that. It is also the sender's last chance to
-     * vouch for the token.
+     * Sends the receipt. A blob is readable here before its fsync, so STORED waits for that fsync. The offer is also
+     * the sender's last chance to vouch for the token.
      */
     private void answer(AttachmentPeer peer, Offer offer, Outcome outcome) {
         if (outcome == Outcome.STORED) {
@@ -220,16 +220,16 @@ final class IncomingOffers {
         peer.send(new Receipt(offer.id(), offer.document(), outcome));
     }
 
-    // ---- questions
+    // ---- queries
 
-    /** The accepted offers of a content. */
+    /** Returns the accepted offers of a blob. */
     List<Offer> of(AttachmentId id) {
         return accepted.getOrDefault(id, List.of()).stream()
                 .map(each -> each.offer)
                 .toList();
     }
 
-    /** The document for which the remote peer offers the content, or null. */
+    /** Returns the document for which the remote peer offers the blob, or null. */
     @Nullable
     DocumentKey offeredBy(ChannelLink link, AttachmentId id) {
         for (Accepted each : accepted.getOrDefault(id, List.of())) {
@@ -240,7 +240,7 @@ final class IncomingOffers {
         return null;
     }
 
-    /** The document for which the content's offer was forwarded to the remote peer, or null. */
+    /** Returns the document for which the blob's offer was forwarded to the remote peer, or null. */
     @Nullable
     DocumentKey forwardedTo(ChannelLink link, AttachmentId id) {
         for (Accepted each : accepted.getOrDefault(id, List.of())) {
@@ -268,7 +268,7 @@ final class IncomingOffers {
         private final Offer offer;
         private final long sinceMs = fetches.now();
 
-        /** Where the offer was forwarded; null if this peer fetches the content for itself. */
+        /** The remote peer to which the offer was forwarded; null if this peer fetches the blob for itself. */
         private final @Nullable AttachmentPeer next;
 
         Accepted(AttachmentPeer peer, Offer offer, @Nullable AttachmentPeer next) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The contents that are here. Loop only, but for what says otherwise. */
+/** Looks up the blobs that are here. Loop only, unless a method says otherwise. */
 final class Inventory {
 
     final Env env;
@@ -34,13 +34,14 @@ final class Inventory {
     }
 
     /**
-     * Where a content of this length is made durable. A small one has no file, and must not wait behind those that do.
+     * Returns the executor that makes a blob of this length durable. A small blob has no file, and must not wait behind
+     * those that have one.
      */
     Offload finisher(long length) {
         return length > BlobTable.CONTENT_BYTES_MAX ? env.transfers() : env.offload();
     }
 
-    /** The content, if all of it is here and is not known to be damaged. */
+    /** Returns the blob, or null if it is incomplete or known to be damaged. */
     @Nullable
     Content content(AttachmentId id) {
         BlobTable.Head head = table.head(id);
@@ -67,7 +68,7 @@ final class Inventory {
         }
     }
 
-    /** The nodes of all pages of a content that is whole here, if they are at hand. */
+    /** Returns the cached root hashes of a complete blob's pages, or null. */
     byte @Nullable [] nodes(AttachmentId id) {
         return nodesById.get(id);
     }
@@ -79,7 +80,7 @@ final class Inventory {
         nodesById.put(id, nodes);
     }
 
-    /** Works the nodes out. Blocks; off the loop. */
+    /** Computes the root hashes of a blob's pages. Blocks, so it must run off the loop. */
     byte[] workOutNodes(AttachmentId id, Shape shape) {
         TreeHash hash = new TreeHash();
         byte[] nodes = new byte[shape.pages() * TreeHash.BYTES];

@@ -3,7 +3,7 @@ package io.ibid.core.attachment;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The hashes of a content's chunks, page by page, as far as they are known. One thread. */
+/** The known hashes of a blob's chunks, page by page. One thread at a time. */
 final class Leaves {
     private final Shape shape;
     private final byte[] @Nullable [] pages;
@@ -42,14 +42,14 @@ final class Leaves {
         return hashes;
     }
 
-    /** Whether these bytes are the chunk. */
+    /** Returns whether these bytes match the chunk's hash. */
     boolean isChunk(TreeHash hash, int chunk, byte[] bytes, int offset, int length) {
         byte[] leaf = hash.leaf(bytes, offset, length);
         int at = chunk % Shape.PAGE_LEAVES * TreeHash.BYTES;
         return Arrays.equals(leaf, 0, TreeHash.BYTES, page(Shape.page(chunk)), at, at + TreeHash.BYTES);
     }
 
-    /** The nodes of all pages, one behind the other. All must be known. */
+    /** Returns the concatenated root hashes of all pages. All pages must be known. */
     byte[] nodes(TreeHash hash) {
         byte[] nodes = new byte[pages.length * TreeHash.BYTES];
         for (int page = 0; page < pages.length; page++) {

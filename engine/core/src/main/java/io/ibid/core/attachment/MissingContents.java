@@ -47,7 +47,7 @@ public final class MissingContents implements SystemCollection {
         return count(id -> true);
     }
 
-    /** Leaves out the contents that are being fetched. */
+    /** Counts the missing blobs that are not being fetched. */
     public long countIdle() {
         return count(isFetching.negate());
     }

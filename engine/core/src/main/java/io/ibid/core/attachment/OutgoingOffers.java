@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Offers this store's undelivered contents, a few at a time and the oldest first, until a receipt says that they have
- * arrived. The remote peer fetches an offered content as it fetches any other. Loop only.
+ * Offers this store's undelivered blobs, a few at a time and the oldest first, until a receipt confirms their arrival.
+ * The remote peer fetches an offered blob like any other. Loop only.
  *
  * <p>A <i>round</i> scans all entries. It pauses, with exponential backoff, at its end and after several declined
- * offers. A remote peer that ends a fetch is asked for a receipt at once.
+ * offers. A remote peer that ends a fetch gets an offer at once, so that it sends a receipt.
  *
- * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the whole content
+ * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the complete blob
  * serves as the receipt.
  */
 final class OutgoingOffers {
@@ -44,7 +44,7 @@ final class OutgoingOffers {
     private static final long PAUSE_MS_MIN = 50;
     private static final long PAUSE_MS_MAX = 10_000;
 
-    /** Keeps the rounds over many entries that nobody takes to a small share of the loop. */
+    /** Limits the share of the loop that rounds take when no remote peer accepts their many entries. */
     private static final long PAUSE_MS_PER_ENTRY = 5;
 
     private final Fetches fetches;
@@ -56,7 +56,7 @@ final class OutgoingOffers {
     /** The offers without a receipt, and those whose entries are being removed. */
     private final SortedMap<Reference, Pending> pending = new TreeMap<>();
 
-    /** The contents that a remote peer has stopped fetching, so that it probably has them. */
+    /** The blobs that a remote peer has stopped fetching, which it therefore probably has. */
     private final LinkedHashMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
 
     /**
@@ -67,14 +67,14 @@ final class OutgoingOffers {
 
     private @Nullable Entry position;
 
-    /** The entries that this round has read. */
+    /** The number of entries that this round has read. */
     private long scanned;
 
     private Timers.@Nullable Timer pause;
     private long pauseMs = PAUSE_MS_MIN;
     private int declinedSincePause;
 
-    /** Counts the pauses after declined offers, and so rotates among the remote peers that could take a content. */
+    /** Counts the pauses after declined offers, and so rotates among the remote peers that could accept a blob. */
     private int rotation;
 
     private sealed interface Pending {}
@@ -94,7 +94,7 @@ final class OutgoingOffers {
 
     // ---- events
 
-    /** There may be a new entry, or a new way for one. */
+    /** Starts a round soon, because there may be a new entry or a new route. */
     void wake() {
         if (pause == null || pauseMs > 2 * PAUSE_MS_MIN) {
             pauseMs = PAUSE_MS_MIN;
@@ -148,7 +148,7 @@ final class OutgoingOffers {
         }
     }
 
-    /** Frees the places of the content's offers, which no receipt would end soon. */
+    /** Withdraws the offers of a damaged blob, which would otherwise wait long for a receipt and block others. */
     void onDamaged(AttachmentId id) {
         pending.values()
                 .removeIf(each ->
@@ -156,7 +156,10 @@ final class OutgoingOffers {
         proceed();
     }
 
-    /** Takes a HAVE or NONE, which stands for the receipt of a damaged content, or of a remote peer that sends none. */
+    /**
+     * Handles a HAVE or a NONE. It serves as the receipt if the blob is damaged here, or if the remote peer sends no
+     * receipts.
+     */
     void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole) {
         Entry damaged =
                 isWhole && fetches.inventory.isDamaged(id) && routes.isServer(peer.link()) ? firstEntry(id) : null;
@@ -204,7 +207,7 @@ final class OutgoingOffers {
         }
     }
 
-    /** Any thread. A view. */
+    /** Returns a live view. Any thread. */
     Set<AttachmentId> tooLarge() {
         return Collections.unmodifiableSet(tooLarge);
     }
@@ -260,7 +263,7 @@ final class OutgoingOffers {
         }
     }
 
-    /** Reads one page of entries at most, because it runs on the loop. */
+    /** Reads at most one page of entries, because it runs on the loop. */
     private void scan(Published now, UndeliveredContents entries) {
         if (entries.collections().stream().noneMatch(destinations::isExpected)) {
             position = null;
@@ -313,7 +316,7 @@ final class OutgoingOffers {
         }
         boolean isFetcher = fetcher != null && takers.contains(fetcher);
         AttachmentPeer peer = fetcher != null && isFetcher ? fetcher : takers.get(rotation % takers.size());
-        // A server needs the document first. An offer to a device reveals the root, which takes a confirmed token.
+        // A server needs the document first. An offer to a device reveals the root, so the token must be confirmed.
         if (routes.isServer(peer.link()) ? !isDue && !isFetcher && entry.commit() > 0 : !isConfirmed) {
             return;
         }
@@ -344,7 +347,7 @@ final class OutgoingOffers {
                     isConfirmed,
                     endsAtPeer));
         } else {
-            // With a hop to go, the WANT makes an idle peer fetch the content from here.
+            // If the WANT allows another hop, an idle peer fetches the blob from here.
             peer.send(
                     new BlobMessage.Want(entry.id(), isDue && !peer.wantsOther(entry.id()) ? 1 : 0, entry.document()));
             fetches.inventory.env.timers().after(ATTACHMENT_STALL_MS.value(), () -> expire(offered));

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the chunks of one fetch are put: a file, or memory while the content is small. Its bytes are read and written
- * off the loop, by several workers at once but each chunk by one; what is known of it is the loop's.
+ * Holds the chunks of one fetch: in a file, or in memory if the blob is small. Workers read and write the bytes,
+ * several at once but only one for each chunk. The record of the present chunks and hashes is confined to the loop.
  */
 final class PartialDownload implements AutoCloseable {
     final Shape shape;
     final Leaves leaves;
-    /** To read only. */
+    /** The chunks that are verified and written. Other classes must not change the set. */
     final BitSet present = new BitSet();
 
     private int chunksPresent;
@@ -38,7 +38,7 @@ final class PartialDownload implements AutoCloseable {
         this.memory = new byte[file == null ? (int) length : 0];
     }
 
-    /** Continues where an earlier fetch of the content has left off, or begins. Blocks. */
+    /** Resumes an earlier download of the blob, or begins a new one. Blocks. */
     static PartialDownload open(BlobTable table, Blobs blobs, AttachmentId id, long length, byte[] root) {
         BlobTable.Head head = new BlobTable.Head(length, root, false);
         PartialDownload download =
@@ -53,7 +53,7 @@ final class PartialDownload implements AutoCloseable {
     }
 
     /**
-     * Takes over the saved chunks that match their hashes. The file may have been lost, cut or damaged since the
+     * Keeps the saved chunks that match their hashes. The file may have been lost, truncated or damaged since the
      * checkpoint.
      */
     private void resume(BlobTable table) {
@@ -102,7 +102,7 @@ final class PartialDownload implements AutoCloseable {
         return root;
     }
 
-    /** The chunk is in its place. */
+    /** Records that a chunk is verified and written. */
     void arrived(int chunk) {
         if (!leaves.has(Shape.page(chunk))) {
             throw new AssertionError("chunk " + chunk + " of " + id + " cannot be verified without its hash");
@@ -125,7 +125,7 @@ final class PartialDownload implements AutoCloseable {
                         - (present.get(last) ? Shape.CHUNK_BYTES - shape.chunkBytes(last) : 0);
     }
 
-    /** Verifies the chunk and puts it in its place; false when it is not the one. Off the loop. */
+    /** Verifies a chunk and writes it. Returns false if it does not match its hash. Runs off the loop. */
     boolean put(TreeHash hash, BlobMessage.Data whole) {
         int chunk = whole.chunk();
         if (!leaves.isChunk(hash, chunk, whole.array(), whole.from(), whole.length())) {
@@ -139,7 +139,7 @@ final class PartialDownload implements AutoCloseable {
         return true;
     }
 
-    /** Reads a chunk that is present into the end of the array. Off the loop. */
+    /** Reads a present chunk into the end of the array. Runs off the loop. */
     void read(int chunk, byte[] into) {
         int length = shape.chunkBytes(chunk);
         int at = into.length - length;
@@ -151,7 +151,7 @@ final class PartialDownload implements AutoCloseable {
         }
     }
 
-    /** What to write down so that a later fetch can continue from here; good once {@link #sync} has returned. */
+    /** Returns the rows from which a later fetch can resume. They may be written once {@link #sync} has returned. */
     List<SidePut> checkpoint() {
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id, new BlobTable.Head(shape.length(), root, false)));
@@ -163,7 +163,7 @@ final class PartialDownload implements AutoCloseable {
         return puts;
     }
 
-    /** What to write down once {@link #finish} has returned. */
+    /** Returns the rows of the complete blob. They may be written once {@link #finish} has returned. */
     List<SidePut> whole() {
         if (!isComplete() || !leaves.isComplete()) {
             throw new AssertionError("the blob " + id + " would be stored as complete without all chunks and hashes");
@@ -187,21 +187,21 @@ final class PartialDownload implements AutoCloseable {
         }
     }
 
-    /** Off the loop. */
+    /** Runs off the loop. */
     void sync() {
         if (file != null) {
             file.sync();
         }
     }
 
-    /** Off the loop. */
+    /** Runs off the loop. */
     void finish() {
         if (file != null) {
             file.finish();
         }
     }
 
-    /** Off the loop. */
+    /** Runs off the loop. */
     @Override
     public void close() {
         if (file != null) {

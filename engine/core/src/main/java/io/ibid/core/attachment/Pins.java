@@ -4,7 +4,7 @@ import io.ibid.core.store.record.AttachmentId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How many handles and streams of applications hold each content. Loop only. */
+/** Counts the handles, streams and transfers that hold each blob. Loop only. */
 final class Pins {
     private final SortedMap<AttachmentId, Integer> counts = new TreeMap<>();
 

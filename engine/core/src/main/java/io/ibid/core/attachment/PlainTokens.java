@@ -17,16 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that documents hold as ordinary objects: in an array, without a declaration in strict mode, or without
- * {@code metadata}, as an upload returns them. The table of references lacks them, but their contents can be
- * downloaded, so an erasure must spare those. The first question reads all documents. One thread at a time, and not the
- * loop.
+ * Finds the tokens that documents hold as ordinary objects: in an array, without a declaration in strict mode, or
+ * without {@code metadata}, as an upload returns them. The table of references lacks these tokens. But their blobs can
+ * be downloaded, so an erasure must spare them. The first call reads all documents. One thread at a time, off the loop.
  */
 final class PlainTokens {
     private final BlobTable table;
     private final Supplier<Published> published;
 
-    /** Has only contents that are here. */
+    /** Lists only the blobs that are here. Null until the first call. */
     private @Nullable SortedMap<AttachmentId, DocumentKey> documents;
 
     PlainTokens(BlobTable table, Supplier<Published> published) {
@@ -34,7 +33,7 @@ final class PlainTokens {
         this.published = published;
     }
 
-    /** A document with such a token of the content, or null. */
+    /** Returns a document with such a token of the blob, or null. */
     @Nullable
     DocumentKey documentOf(AttachmentId id) {
         if (documents == null) {

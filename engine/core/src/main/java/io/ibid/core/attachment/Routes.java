@@ -18,17 +18,18 @@ final class Routes {
     }
 
     /**
-     * Whether delivery ends at the remote peer for every collection: it is a device's server, or a regional server's
-     * upstream.
+     * Returns whether delivery ends at the remote peer for every collection, because that peer is a device's server or
+     * a regional server's upstream.
      */
     boolean isServer(ChannelLink link) {
         return destinations.isServer() ? link.isUpstream() : link.isServer();
     }
 
     /**
-     * The connected servers or, without one, the neighbours that lead to a server, the nearest first.
+     * Returns the connected servers or, if there is none, the neighbours that lead to a server, the nearest first.
      *
-     * @param guesses whether any neighbour will do if presence shows no path, for presence may be limited to neighbours
+     * @param guesses whether to return all neighbours if presence shows no path, since presence may be limited to
+     *     neighbours
      */
     List<AttachmentPeer> towardServer(DocumentKey document, boolean guesses) {
         List<AttachmentPeer> servers = fetches.peers().stream()
@@ -51,7 +52,7 @@ final class Routes {
     }
 
     /**
-     * The devices that may carry the document. Their receipts are believed, since they could delete the document
+     * Returns the devices that may carry the document. Their receipts are trusted, since they could delete the document
      * anyway.
      */
     List<AttachmentPeer> neighbours(DocumentKey document) {

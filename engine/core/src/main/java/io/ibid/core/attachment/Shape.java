@@ -1,10 +1,9 @@
 package io.ibid.core.attachment;
 
 /**
- * How a content of some length is cut: into chunks of 64 KiB, of which the last may be shorter, and pages of 1,024
- * chunks' hashes.
+ * Divides a blob into chunks of 64 KiB, of which the last may be shorter, and their hashes into pages of 1,024.
  *
- * @param length in bytes, 0 to {@link io.ibid.core.threshold.ChannelThreshold#ATTACHMENT_BYTES}
+ * @param length in bytes, from 0 to {@link io.ibid.core.threshold.ChannelThreshold#ATTACHMENT_BYTES}
  */
 record Shape(long length) {
     static final int CHUNK_BYTES = 64 << 10;
@@ -30,7 +29,7 @@ record Shape(long length) {
         return chunk / PAGE_LEAVES;
     }
 
-    /** Hashes on a page. */
+    /** Returns the number of hashes on a page. */
     int leaves(int page) {
         return Math.min(PAGE_LEAVES, chunks() - page * PAGE_LEAVES);
     }

@@ -46,7 +46,7 @@ final class Sharing {
     private final Writer writer;
     private final BooleanSupplier checksPermissions;
 
-    /** Confirmed, while the removal of their marks is being written. */
+    /** The references that are confirmed, but whose marks are still being removed. */
     private final Set<Reference> confirming = new TreeSet<>();
 
     private final Set<Reference> justAsked = new TreeSet<>();
@@ -62,7 +62,8 @@ final class Sharing {
     // ---- serving
 
     /**
-     * A content that no document here refers to is denied to all: otherwise what was deleted would continue spreading.
+     * Decides whether the remote peer may have the blob. A blob that no document here refers to is denied to all,
+     * because deleted data would otherwise keep spreading.
      */
     Verdict judge(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
         if (fetches.handover.incoming.forwardedTo(link, id) != null) {
@@ -92,7 +93,7 @@ final class Sharing {
         }
     }
 
-    /** The WANT for a remote peer; null if that peer must not learn of the content. */
+    /** Returns the WANT for a remote peer, or null if that peer must not learn of the blob. */
     BlobMessage.@Nullable Want want(ChannelLink link, AttachmentId id, int ttl) {
         DocumentKey offered = fetches.handover.incoming.offeredBy(link, id);
         if (offered != null) {
@@ -108,8 +109,8 @@ final class Sharing {
     }
 
     /**
-     * Whether the remote peer must not have the content if that is one of the {@link DiagnosticArchives}, whatever
-     * {@link #judge} says.
+     * Returns whether the blob must be withheld from the remote peer if it is one of the {@link DiagnosticArchives},
+     * even if {@link #decide} allows it.
      */
     boolean withholdsArchive(ChannelLink link, AttachmentId id) {
         try (Published now = published.get()) {
@@ -130,7 +131,7 @@ final class Sharing {
         return link.isInScope(key.collection()) && link.mayRead(key);
     }
 
-    /** Whether the remote peer may receive the document, or has sent its current version. */
+    /** Returns whether the remote peer may receive the document, or has sent its current version. */
     private static boolean knows(ChannelLink link, Published now, DocumentKey key) {
         return mayShare(link, key) || (link.mayWrite(key) && link.storeId().equals(now.origin(key)));
     }
@@ -139,7 +140,7 @@ final class Sharing {
         return !ReferenceTrust.isUnconfirmed(now.image(), id, key) || confirming.contains(new Reference(id, key));
     }
 
-    /** The first accepted document with the token; null also if there are too many others before it. */
+    /** Returns the first accepted document with the token. Returns null also if too many other documents precede it. */
     private static @Nullable DocumentKey search(Published now, AttachmentId id, Predicate<DocumentKey> accepts) {
         int[] seen = new int[1];
         DocumentKey last = References.first(
@@ -180,8 +181,8 @@ final class Sharing {
     }
 
     /**
-     * False if the remote peers were just asked. Otherwise each reader of a document would cause a message to every
-     * other.
+     * Returns false if the remote peers were just asked. Otherwise each reader of a document would cause a message to
+     * every other reader.
      */
     private boolean startAsking(Reference reference) {
         if (justAsked.isEmpty()) {
@@ -231,7 +232,10 @@ final class Sharing {
         }
     }
 
-    /** The id is a hash of the root, and a peer learns the root only where it may have the content. */
+    /**
+     * Accepts a vouch from a peer that has access to the blob. Knowing the root proves that: the id is a hash of the
+     * root, and only a peer that may have the blob learns the root.
+     */
     void on(AttachmentPeer peer, BlobMessage.Vouch vouch) {
         AttachmentId id = vouch.id();
         try (Published now = published.get()) {

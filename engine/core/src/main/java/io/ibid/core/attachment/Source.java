@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one remote peer offers to one fetch, and what was asked of it. The window follows the remote peer's pace: about
- * a quarter of a second of chunks, so that what is in flight neither runs dry nor keeps documents waiting. Loop only.
+ * Tracks which chunks one remote peer has for one fetch, and which were requested from it. The window of requests holds
+ * about a quarter of a second of chunks at that peer's pace, so that the link is neither idle nor keeps documents
+ * waiting. Loop only.
  */
 final class Source {
     private static final int WINDOW_MIN = 2;
@@ -32,12 +33,15 @@ final class Source {
     static final Availability ALL = new All();
 
     Availability availability = NONE;
-    /** Chunks in flight, and what has come of each. */
+    /** The requested chunks, each with the bytes that have arrived. */
     final Map<Integer, Pieces> asked = new TreeMap<>();
 
     int askedPage = -1;
 
-    /** Chunks that have come and are not verified yet: more is asked of it only as it turns out to be honest. */
+    /**
+     * The number of chunks that have arrived and are not verified yet. They count against the window, so a source gets
+     * further requests only as its chunks prove correct.
+     */
     int checking;
 
     private long busySinceMs;
@@ -45,7 +49,7 @@ final class Source {
     private int paceChunks;
     private int window = WINDOW_START;
 
-    /** The beginning of a chunk. */
+    /** The bytes of one chunk that have arrived so far. */
     static final class Pieces {
         final long askedMs;
         private final int length;
@@ -55,7 +59,7 @@ final class Source {
         /** The bytes that an earlier request has brought. {@link #filled} exceeds them once the response has begun. */
         private final int resumedBytes;
 
-        /** @param earlier what an interrupted request for the chunk has brought, or null */
+        /** @param earlier the bytes of an interrupted request for the chunk, or null */
         Pieces(int length, long askedMs, @Nullable Pieces earlier) {
             this.length = length;
             this.askedMs = askedMs;
@@ -70,7 +74,7 @@ final class Source {
             return filled;
         }
 
-        /** Takes the next piece; gives the chunk in one piece when it is whole. */
+        /** Adds the next piece. Returns the whole chunk once it is complete, and otherwise null. */
         BlobMessage.@Nullable Data add(BlobMessage.Data piece) {
             if (filled == resumedBytes && piece.offset() != filled) {
                 return null; // the rest of the answer to an earlier request, which was given up
@@ -114,7 +118,8 @@ final class Source {
     }
 
     /**
-     * How many chunks it may be asked for now: none until there is capacity for a few, so that it is asked less often.
+     * Returns how many chunks may be requested now. That is 0 until there is capacity for a few, so that fewer messages
+     * are sent.
      */
     int room() {
         int room = window - asked.size() - checking;
@@ -127,8 +132,8 @@ final class Source {
     }
 
     /**
-     * Whether the peer owes an answer and sends nothing. It serves requests in order, so data for another fetch is
-     * progress too.
+     * Returns whether the peer has open requests and sends nothing. It serves requests in order, so data for another
+     * fetch counts as progress too.
      */
     boolean isStalled(long nowMs) {
         long heardMs = Math.max(busySinceMs, peer.lastDataMs());
@@ -143,7 +148,7 @@ final class Source {
         }
     }
 
-    /** A chunk has come and is the right one. */
+    /** Adapts the window after a chunk has passed its verification. */
     void arrived(long nowMs) {
         paceChunks++;
         long ms = Math.max(1, nowMs - paceFromMs);

@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has
- * capacity for it; only when all are in flight, a source that has nothing to do is asked for what a slower one owes
- * longest. Loop only.
+ * Tracks which peers have each chunk of a blob, and which requests are in flight. Each chunk is requested from the
+ * first source that has capacity. Only when all chunks are in flight, an idle source also gets the oldest open request
+ * of a slower one. Loop only.
  */
 final class Sources {
     private final Fetches all;
     private final AttachmentId id;
     private final LinkedHashMap<AttachmentPeer, Source> byPeer = new LinkedHashMap<>();
     private final SortedSet<String> banned = new TreeSet<>();
-    /** Chunks that are here. */
+    /** The chunks that are here. */
     private BitSet present = new BitSet();
-    /** Chunks that are here or in flight. */
+    /** The chunks that are here or in flight. */
     private BitSet taken = new BitSet();
 
     Sources(Fetches all, AttachmentId id) {
@@ -30,7 +30,7 @@ final class Sources {
         this.id = id;
     }
 
-    /** These chunks are here from before. */
+    /** Starts from the chunks of an earlier download. */
     void resume(BitSet chunks) {
         present = chunks;
         taken = (BitSet) chunks.clone();
@@ -41,8 +41,8 @@ final class Sources {
     }
 
     /**
-     * Whether the remote peer must get the WANT again. Renewals could fill a slow link, so they stop while a source has
-     * the whole content, except to the sources that owe a response.
+     * Returns whether the remote peer must get the WANT again. Renewals could fill a slow link, so they stop while a
+     * source has the complete blob, except to the sources that have open requests.
      */
     boolean needsWant(AttachmentPeer peer) {
         Source source = byPeer.get(peer);
@@ -61,7 +61,7 @@ final class Sources {
         return byPeer.get(peer);
     }
 
-    /** @param ranges null: everything */
+    /** @param ranges null for all chunks */
     void onHave(AttachmentPeer peer, @Nullable List<BlobMessage.Range> ranges) {
         Source source = byPeer.computeIfAbsent(peer, any -> new Source(peer, all.now()));
         BitSet chunks = null;
@@ -74,7 +74,7 @@ final class Sources {
         source.availability = chunks == null ? Source.ALL : new Source.Some(chunks);
     }
 
-    /** Whether it was a source. */
+    /** Returns whether the remote peer was a source. */
     boolean remove(AttachmentPeer peer) {
         Source source = byPeer.remove(peer);
         if (source != null) {
@@ -83,21 +83,21 @@ final class Sources {
         return source != null;
     }
 
-    /** Nothing more is asked of it for this content. */
+    /** Requests nothing more of this blob from the remote peer. */
     void ban(AttachmentPeer peer) {
         banned.add(peer.name());
         remove(peer);
     }
 
-    /** It has nothing for the time being. */
+    /** Drops the requests to a source, which gets no others until its next HAVE. */
     void suspend(Source source) {
         release(source);
         source.availability = Source.NONE;
     }
 
     /**
-     * A stalled source still has the requests and would answer them twice, so it keeps them unless others can use their
-     * places.
+     * Suspends the stalled sources whose requests others could use. Any other keeps its requests, because it still has
+     * them queued and would respond twice.
      */
     void suspendStalled() {
         for (Source source : byPeer.values()) {
@@ -134,9 +134,9 @@ final class Sources {
     }
 
     /**
-     * Asks one source for one more thing, while it has capacity; whether something was asked.
+     * Sends one more request to a source that has capacity. Returns false if there is nothing to send.
      *
-     * @param isAwaited whether an application waits for the content, which then never queues behind other fetches
+     * @param isAwaited whether an application waits for the blob, which then never queues behind other fetches
      */
     boolean assignOne(PartialDownload open, boolean isAwaited) {
         for (Source source : byPeer.values()) {
@@ -216,7 +216,10 @@ final class Sources {
                 && open.leaves.has(Shape.page(chunk));
     }
 
-    /** The first chunk that nobody was asked for; when all are, one that a slower source has been asked for longest. */
+    /**
+     * Returns the first chunk that is not in flight or, if all are, the oldest open request of another source. Returns
+     * -1 if there is none.
+     */
     private int next(PartialDownload open, Source source) {
         int chunks = open.shape.chunks();
         for (int chunk = taken.nextClearBit(0); chunk < chunks; chunk = taken.nextClearBit(chunk + 1)) {
@@ -244,8 +247,8 @@ final class Sources {
     }
 
     /**
-     * The beginnings of chunks whose transfer was interrupted, for a slow link may never last for a whole chunk. They are
-     * not verified yet, so only the remote peer that sent one may complete it. Loop only.
+     * The beginnings of chunks whose transfer was interrupted, because a slow link may never last for a whole chunk.
+     * They are not verified yet, so only the remote peer that sent a beginning may complete it. Loop only.
      */
     static final class PartialChunks {
         private record Key(String peer, AttachmentId id, int chunk) {}

@@ -43,19 +43,19 @@ final class Sweep {
     private long found;
     private long scanMs;
 
-    /** @param onPage called when {@link #poll} may have more, or the sweep has ended */
+    /** @param onPage called when {@link #poll} may return more, or the sweep has ended */
     Sweep(Inventory inventory, Collection<AttachmentPeer> peers, Runnable onPage) {
         this.inventory = inventory;
         this.peers = new LinkedHashSet<>(peers);
         this.onPage = onPage;
     }
 
-    /** The peers to ask. */
+    /** Returns the peers to ask. */
     Set<AttachmentPeer> peers() {
         return peers;
     }
 
-    /** The next missing content; null if none is known yet, or at the end. */
+    /** Returns the next missing blob, or null if none is known yet or the sweep has ended. */
     @Nullable
     AttachmentId poll() {
         if (missing.isEmpty() && phase == Phase.BETWEEN_PAGES) {
@@ -76,7 +76,7 @@ final class Sweep {
         return found > 0;
     }
 
-    /** How long to pause before the next sweep. */
+    /** Returns how long to pause before the next sweep. */
     long restMs() {
         return REST_PER_SCAN_TIME * scanMs;
     }

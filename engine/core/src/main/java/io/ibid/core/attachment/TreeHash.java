@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash tree over the chunks of a content, as in RFC 9162 2.1: a leaf is {@code SHA-256(0x00 || chunk)}, a node
- * {@code SHA-256(0x01 || left || right)}, the left side the largest power of two of leaves below all of them, and the
- * tree over nothing {@code SHA-256()}.
+ * The Merkle tree over the chunks of a blob, as in RFC 9162 2.1. A leaf is {@code SHA-256(0x00 || chunk)}, a node is
+ * {@code SHA-256(0x01 || left || right)}, and the empty tree is {@code SHA-256()}. The left subtree has the largest
+ * power of two of leaves that is less than their total.
  *
- * <p>A page of 1,024 leaves is a node of that tree, the last page too, since every split above it falls on the border
- * of a page. So the tree over the nodes of the pages is the top of the tree over the leaves, and the path from a page
- * to the root proves its leaves.
+ * <p>Each page of 1,024 leaves is a subtree, the last page too, because every split above it falls between two pages.
+ * So the tree over the pages' roots is the top of the whole tree, and the path from a page to the root proves its
+ * leaves.
  *
- * <p>Hashes of one level are kept one behind the other in one array. One thread.
+ * <p>The hashes of one level are concatenated in one array. One thread at a time.
  */
 final class TreeHash {
     static final int BYTES = 32;
@@ -38,12 +38,15 @@ final class TreeHash {
         return sha256.digest(right);
     }
 
-    /** The root of the tree over all the hashes. */
+    /** Returns the root of the tree over all the hashes. */
     byte[] root(byte[] hashes) {
         return hashes.length == 0 ? sha256.digest() : root(hashes, 0, hashes.length / BYTES);
     }
 
-    /** Joins neighbours level by level; who has none goes up alone. That is the same tree as splitting from the top. */
+    /**
+     * Joins neighbours level by level, and moves an unpaired last hash up unchanged. That gives the same tree as
+     * splitting from the top.
+     */
     private byte[] root(byte[] hashes, int from, int to) {
         byte[] level = Arrays.copyOfRange(hashes, from * BYTES, to * BYTES);
         for (int count = to - from; count > 1; count = (count + 1) / 2) {
@@ -60,12 +63,12 @@ final class TreeHash {
         return Arrays.copyOf(level, BYTES);
     }
 
-    /** The largest power of two below the number, which is above 1. */
+    /** Returns the largest power of two below a count that exceeds 1. */
     private static int split(int count) {
         return Integer.highestOneBit(count - 1);
     }
 
-    /** What else it takes to work out the root from one of the hashes, from the bottom up. */
+    /** Returns the audit path of one hash: the siblings that link it to the root, from the bottom up. */
     byte[] path(byte[] hashes, int index) {
         List<byte[]> siblings = new ArrayList<>();
         path(hashes, 0, hashes.length / BYTES, index, siblings);
@@ -91,8 +94,8 @@ final class TreeHash {
     }
 
     /**
-     * The root that follows from one of {@code count} hashes and its {@link #path}; null when the path has the wrong
-     * length.
+     * Returns the root that follows from one of {@code count} hashes and its {@link #path}, or null if the path has the
+     * wrong length.
      */
     byte @Nullable [] rootOf(byte[] hash, int index, int count, byte[] path) {
         int[] used = new int[1];

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 public final class UnreferencedContents {
     private static final Logger LOG = Logs.of(UnreferencedContents.class);
 
-    /** For this time, a request that names no content spares an upload whose document is not written yet. */
+    /** For this long, a request to erase all blobs spares an upload whose document is not written yet. */
     private static final long FRESH_UPLOAD_MS = 3_600_000;
 
     private static final Erasure BACKUP_RUNS = new Erasure.Busy("a backup is running");
@@ -55,8 +55,8 @@ public final class UnreferencedContents {
     }
 
     /**
-     * Any thread but the loop. Up to {@code max} of them in the order of their ids; {@code after} is null for the first
-     * ones.
+     * Returns up to {@code max} unreferenced blobs in the order of their ids. {@code after} is null for the first page.
+     * Any thread but the loop's.
      */
     public List<Listed> list(@Nullable AttachmentId after, int max) {
         List<Listed> found = new ArrayList<>();
@@ -120,7 +120,7 @@ public final class UnreferencedContents {
         }
     }
 
-    /** Erases all of them, except fresh uploads and those in use. */
+    /** Erases all unreferenced blobs, except fresh uploads and those in use. */
     public void eraseAll(Consumer<Erasure> done) {
         if (collector.isPaused()) {
             done.accept(BACKUP_RUNS);
@@ -132,7 +132,7 @@ public final class UnreferencedContents {
                 .continueAfter(null);
     }
 
-    /** A device remembers its fresh uploads in memory. */
+    /** Spares the fresh uploads of a device, which remembers them in memory. */
     private void eraseAttached(List<Candidate> page, Predicate<Grace> isDue, Consumer<Erasure> done) {
         List<Candidate> attached = page.stream()
                 .filter(content -> !collector.isUnattached(content.id()))
@@ -147,7 +147,7 @@ public final class UnreferencedContents {
     // ---- after the grace period
 
     /**
-     * Starts the grace period of the whole contents that have lost their references, and erases those whose period is
+     * Starts the grace period of the complete blobs that have lost their references, and erases those whose period is
      * over.
      */
     void expire(long graceMs, Runnable done) {

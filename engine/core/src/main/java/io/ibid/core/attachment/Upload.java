@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a content in, piece by piece: hashes each chunk as it is full and writes it to a file, or keeps it while the
- * content is small. Holds one chunk or a small content in memory, whatever the length. One thread;
- * {@link Attachments#add} makes of it an attachment.
+ * Receives the bytes of a new blob. It hashes each full chunk and writes it to a file, or keeps it while the blob is
+ * small. So it holds at most one chunk or one small blob in memory. The database then stores the finished upload. One
+ * thread at a time.
  */
 public final class Upload implements AutoCloseable {
     private final Blobs blobs;
@@ -35,10 +35,10 @@ public final class Upload implements AutoCloseable {
     }
 
     /**
-     * The next bytes.
+     * Adds the next bytes.
      *
-     * @throws IbidException {@code store/failed-to-create-attachment} when it becomes too long, {@code store/backend}
-     *     when they cannot be written
+     * @throws IbidException {@code store/failed-to-create-attachment} if the blob becomes too long,
+     *     {@code store/backend} if the bytes cannot be written
      */
     public void write(byte[] bytes, int offset, int count) {
         if (id != null) {
@@ -69,12 +69,12 @@ public final class Upload implements AutoCloseable {
         }
     }
 
-    /** Bytes that the chunk still takes which is being filled. */
+    /** Returns the number of bytes that the current chunk still lacks. */
     private int chunkLeft() {
         return Shape.CHUNK_BYTES - (int) (length % Shape.CHUNK_BYTES);
     }
 
-    /** What is in memory does not suffice: a small content may continue there, a large one becomes a file. */
+    /** Enlarges the full buffer while the blob is small, and otherwise moves the blob to a file. */
     private void grow() {
         if (pending.length < BlobTable.CONTENT_BYTES_MAX) {
             pending = Arrays.copyOf(pending, pending.length * 2);
@@ -108,7 +108,7 @@ public final class Upload implements AutoCloseable {
         pageBytes = 0;
     }
 
-    /** The content ends here. */
+    /** Ends the blob, and returns its id. */
     public AttachmentId finish() {
         int rest = (int) (length % Shape.CHUNK_BYTES);
         if (rest > 0) {
@@ -146,7 +146,7 @@ public final class Upload implements AutoCloseable {
         }
     }
 
-    /** What the store is to know of it. */
+    /** Returns the blob's rows. */
     List<SidePut> puts() {
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id(), new BlobTable.Head(length, root, true)));
@@ -160,7 +160,7 @@ public final class Upload implements AutoCloseable {
         return puts;
     }
 
-    /** Discards what has not become an attachment. Idempotent. */
+    /** Discards the bytes, unless they have become a blob. Idempotent. */
     @Override
     public void close() {
         Blobs.Writing writing = file;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Lets workers hash the chunks of one fetch and put them in their places: one chunk in a go while they keep up, several
- * when they do not, since handing over costs as much as some of the work. Loop only.
+ * Lets workers hash and write the chunks of one fetch. A task has one chunk while the workers keep up, and several when
+ * they do not, because handing over a task costs a notable share of its work. Loop only.
  */
 final class Verification {
 
@@ -78,7 +78,7 @@ final class Verification {
         return workers == 0;
     }
 
-    /** Nobody needs what was not begun. */
+    /** Drops the chunks that no worker has begun. */
     void stop() {
         waiting.forEach(this::release);
         waiting.clear();

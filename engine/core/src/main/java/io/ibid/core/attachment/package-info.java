@@ -1,13 +1,18 @@
 /**
- * The contents of attachments: taking them in, keeping and deleting them, and fetching them from remote peers.
+ * Stores, transfers and deletes <i>blobs</i>, which are the data of attachments.
  *
- * <p>A document holds a token {id, len, metadata}; the id is a hash of the content, so that content is stored once, and
- * whoever sends a chunk of it need not be trusted. {@link io.ibid.core.attachment.Upload} hashes and writes what an
- * application gives; {@link io.ibid.core.attachment.Attachments} keeps the contents that documents refer to or
- * applications hold, deletes the others after a while, fetches what is asked for and serves remote peers. Bytes are
- * hashed, read and written beside the loop and pass it only between link and worker, a window of chunks at a time.
+ * <p>A document holds a token {id, len, metadata}. The id is a hash of the blob, so a blob is stored once, and the
+ * sender of a chunk need not be trusted. Workers hash, read and write the bytes. The loop only passes them between a
+ * link and a worker, a window of chunks at a time.
  *
- * <p>Used by {@code database}; imports {@code channel}, {@code store}, {@code value}, {@code env}.
+ * <p>{@link io.ibid.core.attachment.Attachments} is the entry point, and connects three packages. Each uses only those
+ * after it:
+ *
+ * <ol>
+ * <li>{@code delivery} brings the blobs of this peer's writes to a server, with offers and receipts.
+ * <li>{@code fetch} has the wire protocol. It fetches blobs from remote peers, and serves theirs.
+ * <li>{@code store} hashes, reads, checks and deletes the blobs that are here.
+ * </ol>
  */
 @NullMarked
 package io.ibid.core.attachment;
