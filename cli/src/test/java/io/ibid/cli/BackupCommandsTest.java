@@ -10,7 +10,7 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
@@ -166,7 +166,7 @@ class BackupCommandsTest {
     private static AttachmentId attach(OpenDatabase database, int length) {
         byte[] bytes = new byte[length];
         new Random(length).nextBytes(bytes);
-        try (HeldContent held = database.attachments().add(new ByteArrayInputStream(bytes))) {
+        try (HeldBlob held = database.attachments().add(new ByteArrayInputStream(bytes))) {
             Value token = AttachmentToken.of(held.id(), length, Value.Struct.EMPTY);
             database.execute(
                             "INSERT INTO COLLECTION receipts (scan ATTACHMENT) DOCUMENTS ({'scan': :scan})",
@@ -178,7 +178,7 @@ class BackupCommandsTest {
     }
 
     private static boolean has(OpenDatabase database, AttachmentId id) {
-        try (HeldContent held = database.attachments().find(id).orElse(null)) {
+        try (HeldBlob held = database.attachments().find(id).orElse(null)) {
             return held != null;
         }
     }

@@ -14,7 +14,7 @@ import io.ibid.cli.options.EncryptionKeyFile;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.server.Server;
@@ -290,7 +290,7 @@ final class EncryptionCommandsTest {
         for (String data : List.of("killed", "restored", "released")) {
             ok("check --encryption-key @stored.key --data @" + data);
             try (Served served = new Served(data, "stored.key");
-                    HeldContent photo = served.database.attachments().find(id).orElseThrow()) {
+                    HeldBlob photo = served.database.attachments().find(id).orElseThrow()) {
                 assertThat(ok("dql" + served.at(), "SELECT _id FROM notes WHERE n > 0"))
                         .contains("in a table", "in the journal");
                 assertThat(ok("audit --format json" + served.at())).contains(SECRET);

@@ -11,7 +11,7 @@ import io.ibid.DittoQueryResult;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -55,7 +55,7 @@ final class RestoredServerCommandsTest {
                 Ditto till = till()) {
             till.sync.start();
             Wait.until(() -> dql("SELECT _id FROM orders WHERE done").lines().count() == 2);
-            try (HeldContent content = Wait.until(
+            try (HeldBlob content = Wait.until(
                             () -> server.database.attachments().find(photo), Optional::isPresent)
                     .orElseThrow()) {
                 assertThat(content.read(0, PHOTO.length)).isEqualTo(PHOTO);

@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.MainThread;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,10 +22,10 @@ import java.util.Objects;
  * Thread-safe.
  */
 public final class DittoAttachment implements Closeable {
-    private final HeldContent content;
+    private final HeldBlob content;
     private final DittoAttachmentToken token;
 
-    DittoAttachment(HeldContent content, DittoAttachmentToken token) {
+    DittoAttachment(HeldBlob content, DittoAttachmentToken token) {
         this.content = content;
         this.token = token;
     }

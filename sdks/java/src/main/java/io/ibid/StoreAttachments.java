@@ -5,7 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
@@ -57,11 +57,11 @@ final class StoreAttachments {
         return attachment;
     }
 
-    private static DittoAttachment create(Supplier<HeldContent> adding, @Nullable Map<String, ?> metadata)
+    private static DittoAttachment create(Supplier<HeldBlob> adding, @Nullable Map<String, ?> metadata)
             throws DittoException {
         try {
             Value.Struct noted = texts(metadata);
-            HeldContent content = MainThread.callOff(adding);
+            HeldBlob content = MainThread.callOff(adding);
             return new DittoAttachment(content, DittoAttachmentToken.of(content.id(), content.length(), noted));
         } catch (IbidException e) {
             throw DittoException.of(e);

@@ -5,7 +5,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.StatementResult;
@@ -92,7 +92,7 @@ public final class HttpStatementClient implements StatementClient {
     }
 
     @Override
-    public @Nullable HeldContent addAttachment(InputStream content) {
+    public @Nullable HeldBlob addAttachment(InputStream content) {
         HttpRequest.Builder request = api.request("attachments/upload")
                 .header("Content-Type", "application/octet-stream")
                 .POST(BodyPublishers.ofInputStream(() -> content));

@@ -11,7 +11,7 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.transfer.ExportFormat;
 import io.ibid.transfer.Exporter;
@@ -49,7 +49,7 @@ class ArchiveOverHttpTest {
         Path archive = folder.resolve("all.ibid");
         try (OpenDatabase from = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
                 OpenDatabase to = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
-                HeldContent held = from.attachments().add(new ByteArrayInputStream(photo))) {
+                HeldBlob held = from.attachments().add(new ByteArrayInputStream(photo))) {
             StatementClient source = new LocalStatementClient(from);
             StatementClient target = new LocalStatementClient(to);
             fill(source, AttachmentToken.of(held.id(), held.length(), Value.Struct.EMPTY));
@@ -74,7 +74,7 @@ class ArchiveOverHttpTest {
         Path archive = folder.resolve("all.ibid");
         try (OpenDatabase from = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
                 OpenDatabase to = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
-                HeldContent held = from.attachments().add(new ByteArrayInputStream(new byte[10]));
+                HeldBlob held = from.attachments().add(new ByteArrayInputStream(new byte[10]));
                 HttpServer server = HttpListener.find().start(to, new HttpOptions("127.0.0.1", 0, KEY));
                 ApiClient operator = new ApiClient("http://127.0.0.1:" + server.port(), null, KEY)) {
             StatementClient source = new LocalStatementClient(from);

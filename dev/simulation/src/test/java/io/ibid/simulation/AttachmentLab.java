@@ -3,9 +3,9 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
-import io.ibid.core.attachment.FetchListener;
-import io.ibid.core.attachment.Upload;
+import io.ibid.core.attachment.fetch.FetchListener;
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.AttachmentId;
@@ -85,7 +85,7 @@ final class AttachmentLab {
     }
 
     /** A content that no peer of this lab has. */
-    static Content elsewhere(byte[] bytes) {
+    static Blob elsewhere(byte[] bytes) {
         AttachmentLab other = new AttachmentLab();
         return other.add(other.peer(), bytes);
     }
@@ -95,7 +95,7 @@ final class AttachmentLab {
     }
 
     /** Takes the content in, and lets go of it again when nobody holds it. */
-    Content add(SimulatedPeer peer, byte[] bytes) {
+    Blob add(SimulatedPeer peer, byte[] bytes) {
         List<Attachments.Added> outcome = new ArrayList<>();
         try (Upload upload = attachments(peer).upload()) {
             upload.write(bytes, 0, bytes.length);
@@ -106,15 +106,15 @@ final class AttachmentLab {
             }
         }
         assertThat(outcome.getFirst()).isInstanceOf(Attachments.Added.Kept.class);
-        return ((Attachments.Added.Kept) outcome.getFirst()).content();
+        return ((Attachments.Added.Kept) outcome.getFirst()).blob();
     }
 
     /** A document with the token. */
-    void refer(SimulatedPeer peer, String id, Content content) {
+    void refer(SimulatedPeer peer, String id, Blob content) {
         refer(peer, PHOTOS, id, content);
     }
 
-    void refer(SimulatedPeer peer, String collection, String id, Content content) {
+    void refer(SimulatedPeer peer, String collection, String id, Blob content) {
         refer(peer, collection, id, AttachmentToken.of(content.id(), content.length(), Value.Struct.EMPTY));
     }
 
@@ -133,25 +133,25 @@ final class AttachmentLab {
     }
 
     /** A content that is on the peer and in its document "p". */
-    Content share(SimulatedPeer peer, byte[] bytes) {
+    Blob share(SimulatedPeer peer, byte[] bytes) {
         return share(peer, "p", bytes);
     }
 
-    Content share(SimulatedPeer peer, String id, byte[] bytes) {
-        Content content = add(peer, bytes);
+    Blob share(SimulatedPeer peer, String id, byte[] bytes) {
+        Blob content = add(peer, bytes);
         refer(peer, id, content);
         attachments(peer).unpin(content.id());
         return content;
     }
 
-    Watched fetch(SimulatedPeer peer, Content content) {
+    Watched fetch(SimulatedPeer peer, Blob content) {
         Watched watched = new Watched();
         attachments(peer).fetch(content.id(), content.length(), watched);
         return watched;
     }
 
     static byte @Nullable [] read(SimulatedPeer peer, AttachmentId id) {
-        Content content = attachments(peer).find(id);
+        Blob content = attachments(peer).find(id);
         if (content == null) {
             return null;
         }
@@ -164,7 +164,7 @@ final class AttachmentLab {
         final List<Long> progress = new ArrayList<>();
 
         @Nullable
-        Content completed;
+        Blob completed;
 
         boolean deleted;
 
@@ -177,7 +177,7 @@ final class AttachmentLab {
         }
 
         @Override
-        public void completed(Content content) {
+        public void completed(Blob content) {
             completed = content;
         }
 

@@ -5,7 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Target;
@@ -36,19 +36,19 @@ class AttachmentPermissionTest {
     private final AttachmentLab scenario = shops.attachments;
     private final SimulatedPeer server = shops.server;
 
-    private boolean gets(SimulatedPeer peer, Content content) {
+    private boolean gets(SimulatedPeer peer, Blob content) {
         AttachmentLab.Watched fetch = scenario.fetch(peer, content);
         lab.run(20_000);
         return fetch.completed != null;
     }
 
-    private Content share(SimulatedPeer author, String id, int length) {
-        Content content = scenario.share(author, id, bytes(length));
+    private Blob share(SimulatedPeer author, String id, int length) {
+        Blob content = scenario.share(author, id, bytes(length));
         lab.run(1_000);
         return content;
     }
 
-    private boolean mayDownload(Permissions reader, Content content) {
+    private boolean mayDownload(Permissions reader, Blob content) {
         try (Published now = Lab.process(server).database().published()) {
             return ReferenceTrust.mayRead(now.image(), reader, content.id());
         }
@@ -60,7 +60,7 @@ class AttachmentPermissionTest {
         SimulatedPeer author = shops.device(Shops.of("a"), shops.device(Permissions.ALL, server));
         SimulatedPeer colleague = shops.device(Shops.of("a"), server);
         SimulatedPeer stranger = shops.device(Shops.of("b"), server, colleague);
-        Content photo = share(author, "a/1", length);
+        Blob photo = share(author, "a/1", length);
         assertThat(gets(colleague, photo)).isTrue();
 
         server.die(false);
@@ -77,7 +77,7 @@ class AttachmentPermissionTest {
         SimulatedPeer author = shops.device(Shops.of("a"), server);
         SimulatedPeer thief = shops.device(Shops.of("b"), server);
         SimulatedPeer accomplice = shops.device(Shops.of("b"), office, thief);
-        Content photo = share(author, "a/1", 100);
+        Blob photo = share(author, "a/1", 100);
         assertThat(gets(server, photo)).isTrue();
         assertThat(gets(thief, photo)).isFalse();
 
@@ -97,7 +97,7 @@ class AttachmentPermissionTest {
         String own = Shops.rule("a") + " || " + Shops.rule("all");
         SimulatedPeer author = shops.device(SimulatedAuthority.permit(PHOTOS, own, own), server);
         SimulatedPeer thief = shops.device(Shops.of("all"), server, author);
-        Content photo = share(author, "a/1", 100);
+        Blob photo = share(author, "a/1", 100);
         assertThat(gets(server, photo)).isTrue();
         scenario.refer(thief, "all/1", photo);
         lab.run(1_000);
@@ -107,7 +107,7 @@ class AttachmentPermissionTest {
 
     @Test
     void two_shops_that_both_have_a_content_can_each_share_it() {
-        Content logo = share(shops.device(Shops.of("a"), server), "a/logo", 100);
+        Blob logo = share(shops.device(Shops.of("a"), server), "a/logo", 100);
         assertThat(gets(server, logo)).isTrue();
         share(shops.device(Shops.of("b"), server), "b/logo", 100);
         assertThat(gets(shops.device(Shops.of("b"), server), logo)).isTrue();
@@ -115,7 +115,7 @@ class AttachmentPermissionTest {
 
     @Test
     void a_content_that_the_server_has_from_another_shop_is_confirmed_through_a_relay() {
-        Content logo = share(server, "b/logo", 100);
+        Blob logo = share(server, "b/logo", 100);
         SimulatedPeer relay = shops.device(Shops.of("a"), server);
         share(shops.device(Shops.of("a"), relay), "a/logo", 100);
 
@@ -129,7 +129,7 @@ class AttachmentPermissionTest {
                 .install()) {
             // A store keeps copies in stubs only once it has synced with a remote peer.
             shops.put(shops.device(Shops.of("c"), server), "c/1", "any");
-            Content photo = share(server, "a/1", 100);
+            Blob photo = share(server, "a/1", 100);
             for (int i = 0; i < 3; i++) {
                 insertAs(Shops.of("b"), "b/1", photo);
                 lab.write(server, t -> Lab.evict(t, PHOTOS, "b/1"));
@@ -147,7 +147,7 @@ class AttachmentPermissionTest {
     @Test
     void the_server_fetches_from_a_device_that_may_only_write() {
         SimulatedPeer camera = shops.device(SimulatedAuthority.permit(PHOTOS, "false", "true"), server);
-        Content photo = share(camera, "a/1", 100);
+        Blob photo = share(camera, "a/1", 100);
         assertThat(gets(server, photo)).isTrue();
         assertThat(mayDownload(Shops.of("a"), photo)).isTrue();
     }
@@ -155,13 +155,13 @@ class AttachmentPermissionTest {
     @Test
     void the_attachments_of_a_peer_without_logins_need_no_confirmation() {
         SimulatedPeer old = scenario.peer(server);
-        Content photo = share(old, "a/1", 100);
+        Blob photo = share(old, "a/1", 100);
         assertThat(gets(shops.device(Shops.of("a"), server), photo)).isTrue();
     }
 
     @Test
     void a_restricted_statement_backs_a_token_only_with_an_upload_or_a_readable_document() {
-        Content photo = share(server, "a/1", 100);
+        Blob photo = share(server, "a/1", 100);
         insertAs(Shops.of("b"), "b/1", photo);
         assertThat(mayDownload(Shops.of("b"), photo)).isFalse();
 
@@ -180,7 +180,7 @@ class AttachmentPermissionTest {
         }
     }
 
-    private void insertAs(Permissions author, String id, Content content) {
+    private void insertAs(Permissions author, String id, Blob content) {
         Value.Struct document = Value.Struct.builder()
                 .put("_id", Value.of(id))
                 .put("image", AttachmentToken.of(content.id(), content.length(), Value.Struct.EMPTY))
@@ -193,7 +193,7 @@ class AttachmentPermissionTest {
 
     @Test
     void a_device_names_its_document_among_many_of_other_shops() {
-        Content logo = share(server, "b/logo", 100);
+        Blob logo = share(server, "b/logo", 100);
         for (int i = 0; i < 5; i++) {
             scenario.refer(server, "a/" + i, logo);
         }

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
-import io.ibid.core.attachment.Upload;
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
@@ -39,7 +39,7 @@ class AttachmentTest {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] photo = bytes(length);
-        Content content = scenario.share(has, photo);
+        Blob content = scenario.share(has, photo);
         scenario.lab.run(1_000);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
         scenario.lab.run(3_000);
@@ -51,7 +51,7 @@ class AttachmentTest {
     @Test
     void what_is_here_is_there_at_once_and_without_progress() {
         SimulatedPeer peer = scenario.peer();
-        Content content = scenario.share(peer, PHOTO);
+        Blob content = scenario.share(peer, PHOTO);
         AttachmentLab.Watched fetch = scenario.fetch(peer, content);
         assertThat(fetch.completed).isNotNull();
         assertThat(fetch.progress).isEmpty();
@@ -60,8 +60,8 @@ class AttachmentTest {
     @Test
     void the_same_content_is_kept_once() {
         SimulatedPeer peer = scenario.peer();
-        Content first = scenario.add(peer, PHOTO);
-        Content second = scenario.add(peer, PHOTO);
+        Blob first = scenario.add(peer, PHOTO);
+        Blob second = scenario.add(peer, PHOTO);
         assertThat(second.id()).isEqualTo(first.id());
         assertThat(peer.blobs().names()).containsExactly(first.id().toString());
     }
@@ -70,7 +70,7 @@ class AttachmentTest {
     void a_fetch_waits_until_somebody_has_it() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
-        Content content = AttachmentLab.elsewhere(PHOTO);
+        Blob content = AttachmentLab.elsewhere(PHOTO);
         scenario.refer(wants, "p", content);
         scenario.lab.run(1_000);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
@@ -90,7 +90,7 @@ class AttachmentTest {
         for (int i = 0; i < 4; i++) {
             chain.add(scenario.peer(chain.getLast()));
         }
-        Content content = scenario.share(chain.getFirst(), PHOTO);
+        Blob content = scenario.share(chain.getFirst(), PHOTO);
         scenario.lab.run(3_000);
         AttachmentLab.Watched fetch = scenario.fetch(chain.getLast(), content);
         scenario.lab.run(10_000);
@@ -106,7 +106,7 @@ class AttachmentTest {
         SimulatedPeer first = scenario.peer();
         SimulatedPeer second = scenario.peer(first);
         byte[] video = bytes(60 * CHUNK);
-        Content content = scenario.share(first, video);
+        Blob content = scenario.share(first, video);
         scenario.add(second, video);
         SimulatedPeer wants = scenario.peer(first, second);
         scenario.lab.run(2_000);
@@ -124,7 +124,7 @@ class AttachmentTest {
         SimulatedPeer liar = scenario.peer(honest);
         scenario.lies(liar);
         byte[] video = bytes(60 * CHUNK);
-        Content content = scenario.share(honest, video);
+        Blob content = scenario.share(honest, video);
         scenario.add(liar, video);
         SimulatedPeer wants = scenario.peer(honest, liar);
         scenario.lab.run(2_000);
@@ -145,7 +145,7 @@ class AttachmentTest {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] video = bytes(200 * CHUNK);
-        Content content = scenario.share(has, video);
+        Blob content = scenario.share(has, video);
         scenario.lab.run(1_000);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
         int cuts = 0;
@@ -170,7 +170,7 @@ class AttachmentTest {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] video = bytes(200 * CHUNK);
-        Content content = scenario.share(has, video);
+        Blob content = scenario.share(has, video);
         scenario.lab.run(1_000);
         scenario.fetch(wants, content);
         while (scenario.flowedBytes() < 100L * CHUNK) {
@@ -194,7 +194,7 @@ class AttachmentTest {
     void what_no_document_refers_to_is_served_to_nobody() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
-        Content content = scenario.add(has, PHOTO);
+        Blob content = scenario.add(has, PHOTO);
         scenario.lab.run(500);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
         scenario.lab.run(20_000);
@@ -212,7 +212,7 @@ class AttachmentTest {
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
         scopes.put(PHOTOS, SyncScope.LOCAL_PEER_ONLY);
         Lab.process(has).database().sync().restrictTo(new SyncScopes(scopes));
-        Content content = scenario.share(has, PHOTO);
+        Blob content = scenario.share(has, PHOTO);
         scenario.lab.run(500);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
         scenario.lab.run(20_000);
@@ -224,7 +224,7 @@ class AttachmentTest {
     void a_fetch_ends_when_the_last_document_with_the_token_is_deleted() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
-        Content content = AttachmentLab.elsewhere(PHOTO);
+        Blob content = AttachmentLab.elsewhere(PHOTO);
         scenario.refer(has, "p", content);
         scenario.lab.run(1_000);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);
@@ -239,7 +239,7 @@ class AttachmentTest {
     void a_token_with_another_length_is_refused() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
-        Content content = scenario.share(has, PHOTO);
+        Blob content = scenario.share(has, PHOTO);
         scenario.lab.run(1_000);
         AttachmentLab.Watched fetch = new AttachmentLab.Watched();
         attachments(wants).fetch(content.id(), PHOTO.length + 1, fetch);
@@ -252,10 +252,10 @@ class AttachmentTest {
     @Test
     void what_nobody_needs_is_forgotten_after_ten_minutes_of_grace_unless_it_is_held() {
         SimulatedPeer peer = scenario.peer();
-        Content referred = scenario.share(peer, bytes(300_000));
-        Content held = scenario.add(peer, bytes(300_001));
-        Content loose = scenario.add(peer, bytes(300_002));
-        Content small = scenario.add(peer, bytes(10));
+        Blob referred = scenario.share(peer, bytes(300_000));
+        Blob held = scenario.add(peer, bytes(300_001));
+        Blob loose = scenario.add(peer, bytes(300_002));
+        Blob small = scenario.add(peer, bytes(10));
         attachments(peer).unpin(loose.id());
         attachments(peer).unpin(small.id());
         scenario.lab.run(15 * 60_000);
@@ -302,7 +302,7 @@ class AttachmentTest {
     void a_full_disk_fails_a_fetch_which_can_be_tried_again() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
-        Content content = scenario.share(has, PHOTO);
+        Blob content = scenario.share(has, PHOTO);
         scenario.lab.run(1_000);
         wants.blobs().fill(true);
         AttachmentLab.Watched fetch = scenario.fetch(wants, content);

@@ -6,7 +6,7 @@ import static io.ibid.simulation.AttachmentLab.bytes;
 import static io.ibid.simulation.AttachmentLab.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
@@ -52,7 +52,7 @@ class AutoFetchTest {
             }
         }
 
-        void assertServerHas(Content content) {
+        void assertServerHas(Blob content) {
             assertThat(read(server, content.id())).isEqualTo(bytes((int) content.length()));
         }
     }
@@ -63,7 +63,7 @@ class AutoFetchTest {
         SimulatedPeer camera = fixture.device();
         SimulatedPeer viewer = fixture.device();
 
-        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        Blob photo = fixture.photos.share(camera, bytes(5 * CHUNK));
         fixture.lab.run(1_000);
         fixture.assertServerHas(photo);
         fixture.lab.run(60_000);
@@ -81,7 +81,7 @@ class AutoFetchTest {
         SimulatedPeer camera = fixture.photos.peer(fixture.device());
         fixture.lab.run(3_000);
 
-        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        Blob photo = fixture.photos.share(camera, bytes(5 * CHUNK));
         fixture.lab.run(3_000);
         fixture.assertServerHas(photo);
     }
@@ -91,7 +91,7 @@ class AutoFetchTest {
         Fixture fixture = new Fixture(new Lab());
         SimulatedPeer camera = fixture.device();
         SimulatedPeer viewer = fixture.device();
-        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        Blob photo = fixture.photos.share(camera, bytes(5 * CHUNK));
         fixture.lab.run(3_000);
 
         fixture.fetching().lab.run(2_000);
@@ -103,7 +103,7 @@ class AutoFetchTest {
     void a_fetch_resumes_when_the_device_returns() {
         Fixture fixture = new Fixture(Lab.slow(500_000)).fetching();
         SimulatedPeer camera = fixture.device();
-        Content video = fixture.photos.share(camera, bytes(60 * CHUNK));
+        Blob video = fixture.photos.share(camera, bytes(60 * CHUNK));
         fixture.lab.run(5_000);
         fixture.lab.network.cut(camera.address(), fixture.server.address());
         fixture.lab.run(3_600_000);
@@ -122,7 +122,7 @@ class AutoFetchTest {
         SimulatedPeer camera = fixture.lab.peer(false);
         fixture.lab.start(camera, List.of(fixture.server), ALL_PHOTOS);
 
-        Content photo = fixture.photos.share(camera, bytes(100));
+        Blob photo = fixture.photos.share(camera, bytes(100));
         fixture.lab.run(5_000);
         fixture.assertServerHas(photo);
     }
@@ -144,7 +144,7 @@ class AutoFetchTest {
     void a_slow_link_delivers_everything() {
         Fixture fixture = new Fixture(Lab.slow(20_000)).fetching();
         SimulatedPeer camera = fixture.device();
-        List<Content> photos = IntStream.range(0, 3)
+        List<Blob> photos = IntStream.range(0, 3)
                 .mapToObj(i -> fixture.photos.share(camera, "p" + i, bytes(CHUNK - i)))
                 .toList();
 

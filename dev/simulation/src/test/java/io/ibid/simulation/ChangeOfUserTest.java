@@ -5,7 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
@@ -161,15 +161,15 @@ class ChangeOfUserTest {
 
     // ---- attachments
 
-    private Content photo(String id, int length) {
+    private Blob photo(String id, int length) {
         return shops.attachments.share(till, id, AttachmentLab.bytes(length));
     }
 
-    private boolean shows(Content photo) {
+    private boolean shows(Blob photo) {
         return AttachmentLab.read(till, photo.id()) != null;
     }
 
-    private boolean stores(Content photo) {
+    private boolean stores(Blob photo) {
         return new BlobTable(till.disk()).head(photo.id()) != null;
     }
 
@@ -179,7 +179,7 @@ class ChangeOfUserTest {
         try (Tuning.Scope scope = Tuning.production()
                 .with(ChannelThreshold.ATTACHMENT_SCAN_ROWS, 2)
                 .install()) {
-            List<Content> photos = IntStream.range(0, 5)
+            List<Blob> photos = IntStream.range(0, 5)
                     .mapToObj(i -> photo("a/photo" + i, 1_000 + i * 70_000))
                     .toList();
             lab.run(10_000);
@@ -201,7 +201,7 @@ class ChangeOfUserTest {
         if (!isDelivered) {
             database().sync().stop();
         }
-        Content photo = photo("a/photo", 1_000);
+        Blob photo = photo("a/photo", 1_000);
         database().attachments().pin(photo.id());
         lab.run(3_000);
 
@@ -215,7 +215,7 @@ class ChangeOfUserTest {
 
     @Test
     void the_servers_photo_in_a_hidden_copy_goes_when_the_copy_is_delivered() {
-        Content photo = shops.attachments.share(server, "a/photo", AttachmentLab.bytes(1_000));
+        Blob photo = shops.attachments.share(server, "a/photo", AttachmentLab.bytes(1_000));
         lab.run(1_000);
         shops.attachments.fetch(till, photo);
         lab.run(1_000);
@@ -234,7 +234,7 @@ class ChangeOfUserTest {
 
     @Test
     void a_login_spares_a_content_whose_token_is_not_written_yet() {
-        Content photo = shops.attachments.add(till, AttachmentLab.bytes(1_000));
+        Blob photo = shops.attachments.add(till, AttachmentLab.bytes(1_000));
         database().attachments().unpin(photo.id());
 
         logIn("ben", Shops.of("b"));
@@ -247,7 +247,7 @@ class ChangeOfUserTest {
     @Test
     void a_local_collection_and_its_photos_belong_to_the_device() {
         database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
-        Content photo = shops.attachments.add(till, AttachmentLab.bytes(1_000));
+        Blob photo = shops.attachments.add(till, AttachmentLab.bytes(1_000));
         shops.attachments.refer(till, "drafts", "1", photo);
         database().attachments().unpin(photo.id());
 

@@ -8,7 +8,7 @@ import static io.ibid.simulation.AttachmentLab.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -74,7 +74,7 @@ class ChannelThresholdTest {
             SimulatedPeer second = fixture.peer(first);
             SimulatedPeer relay = fixture.peer(first, second);
             SimulatedPeer fetcher = fixture.peer(relay);
-            List<Content> contents = new ArrayList<>();
+            List<Blob> contents = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 byte[] bytes = bytes(random.nextInt(1 + i * 8 * CHUNK));
                 contents.add(fixture.share(first, "p" + i, bytes));
@@ -91,7 +91,7 @@ class ChannelThresholdTest {
             }
 
             runUntilFetched(fixture, fetches);
-            for (Content content : contents) {
+            for (Blob content : contents) {
                 assertThat(read(fetcher, content.id())).isEqualTo(bytes((int) content.length()));
             }
             assertNobodyWasAccused(fixture.lab);
@@ -142,7 +142,7 @@ class ChannelThresholdTest {
         AttachmentLab fixture = new AttachmentLab();
         SimulatedPeer owner = fixture.peer();
         SimulatedPeer fetcher = fixture.peer(owner);
-        List<Content> thumbnails = shareMany(fixture, owner, 300, 100);
+        List<Blob> thumbnails = shareMany(fixture, owner, 300, 100);
 
         runUntilFetched(fixture, fetchAll(fixture, fetcher, thumbnails));
         assertNobodyWasAccused(fixture.lab);
@@ -153,7 +153,7 @@ class ChannelThresholdTest {
         AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
         SimulatedPeer owner = fixture.peer();
         SimulatedPeer fetcher = fixture.peer(owner);
-        List<Content> photos = shareMany(fixture, owner, 30, 4 * CHUNK - 100);
+        List<Blob> photos = shareMany(fixture, owner, 30, 4 * CHUNK - 100);
 
         runUntilFetched(fixture, fetchAll(fixture, fetcher, photos));
         assertNobodyWasAccused(fixture.lab);
@@ -169,7 +169,7 @@ class ChannelThresholdTest {
                 .database()
                 .sync()
                 .restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
-        Content logo = fixture.add(owner, bytes(100));
+        Blob logo = fixture.add(owner, bytes(100));
         for (int i = 0; i < 101; i++) {
             fixture.refer(owner, "drafts", "d" + i, logo);
         }
@@ -200,9 +200,9 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS, 2)
                 .with(ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS, 1);
         try (Tuning.Scope scope = install(tuning)) {
-            ContentDeliveryTest.Fixture fixture = new ContentDeliveryTest.Fixture(Lab.slow(20_000), Release.CURRENT);
+            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(20_000), Release.CURRENT);
             List<SimulatedPeer> tills = List.of(fixture.device(Permissions.ALL), fixture.device(Permissions.ALL));
-            List<Content> photos = IntStream.range(0, 10)
+            List<Blob> photos = IntStream.range(0, 10)
                     .mapToObj(i -> fixture.photos.share(tills.get(i % 2), "p" + i, bytes(CHUNK - i)))
                     .toList();
             tills.forEach(till -> fixture.connect(till, fixture.server));
@@ -215,9 +215,9 @@ class ChannelThresholdTest {
     @Test
     void a_fetch_that_the_server_has_given_up_as_stalled_resumes() {
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
-            ContentDeliveryTest.Fixture fixture = new ContentDeliveryTest.Fixture(Lab.slow(100_000), Release.CURRENT);
+            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(100_000), Release.CURRENT);
             SimulatedPeer till = fixture.device(Permissions.ALL);
-            Content photo = fixture.photos.share(till, bytes(10 * CHUNK));
+            Blob photo = fixture.photos.share(till, bytes(10 * CHUNK));
             fixture.connect(till, fixture.server);
             fixture.lab.run(3_000);
             fixture.lab.network.cut(till.address(), fixture.server.address());
@@ -236,7 +236,7 @@ class ChannelThresholdTest {
         try (Tuning.Scope scope = install(tuning)) {
             AttachmentLab fixture = new AttachmentLab();
             SimulatedPeer peer = fixture.peer();
-            List<Content> lost = IntStream.range(1, 4)
+            List<Blob> lost = IntStream.range(1, 4)
                     .mapToObj(length -> AttachmentLab.elsewhere(bytes(length)))
                     .toList();
             for (int i = 0; i < 9; i++) {
@@ -269,7 +269,7 @@ class ChannelThresholdTest {
             SimulatedPeer owner = fixture.peer();
             SimulatedPeer fetcher = fixture.peer(owner);
             for (int i = 0; i < 3; i++) {
-                Content lost = AttachmentLab.elsewhere(bytes(i + 1));
+                Blob lost = AttachmentLab.elsewhere(bytes(i + 1));
                 fixture.refer(owner, "lost" + i, lost);
                 fixture.lab.run(1_000);
                 fixture.fetch(fetcher, lost);
@@ -320,7 +320,7 @@ class ChannelThresholdTest {
         try (Tuning.Scope scope = install(tuning)) {
             AttachmentLab fixture = new AttachmentLab();
             SimulatedPeer peer = fixture.peer();
-            Content referenced = fixture.share(peer, bytes(300_000));
+            Blob referenced = fixture.share(peer, bytes(300_000));
             for (int i = 1; i <= 3; i++) {
                 attachments(peer).unpin(fixture.add(peer, bytes(300_000 + i)).id());
             }
@@ -341,7 +341,7 @@ class ChannelThresholdTest {
             AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
             SimulatedPeer owner = fixture.peer();
             SimulatedPeer fetcher = fixture.peer(owner);
-            Content video = shareMany(fixture, owner, 1, 20 * CHUNK).getFirst();
+            Blob video = shareMany(fixture, owner, 1, 20 * CHUNK).getFirst();
             AttachmentLab.Watched abandoned = fixture.fetch(fetcher, video);
             runUntil(fixture.lab, () -> abandoned.progress.size() >= 10);
             fetcher.die(false);
@@ -362,7 +362,7 @@ class ChannelThresholdTest {
             AttachmentLab fixture = new AttachmentLab(Lab.slow(1_000_000_000));
             SimulatedPeer owner = fixture.peer();
             SimulatedPeer fetcher = fixture.peer(owner);
-            Content video = shareMany(fixture, owner, 1, 40 * CHUNK).getFirst();
+            Blob video = shareMany(fixture, owner, 1, 40 * CHUNK).getFirst();
 
             runUntilFetched(fixture, fetchAll(fixture, fetcher, List.of(video)));
             assertThat(read(fetcher, video.id())).isEqualTo(bytes(40 * CHUNK));
@@ -429,8 +429,8 @@ class ChannelThresholdTest {
     }
 
     /** Attachments of slightly different lengths, whose documents have reached all peers. */
-    private static List<Content> shareMany(AttachmentLab fixture, SimulatedPeer owner, int count, int length) {
-        List<Content> contents = IntStream.range(0, count)
+    private static List<Blob> shareMany(AttachmentLab fixture, SimulatedPeer owner, int count, int length) {
+        List<Blob> contents = IntStream.range(0, count)
                 .mapToObj(i -> fixture.share(owner, "p" + i, bytes(length + i)))
                 .toList();
         fixture.lab.run(3_000);
@@ -438,7 +438,7 @@ class ChannelThresholdTest {
     }
 
     private static List<AttachmentLab.Watched> fetchAll(
-            AttachmentLab fixture, SimulatedPeer fetcher, List<Content> contents) {
+            AttachmentLab fixture, SimulatedPeer fetcher, List<Blob> contents) {
         return contents.stream().map(content -> fixture.fetch(fetcher, content)).toList();
     }
 

@@ -6,7 +6,7 @@ import static io.ibid.simulation.AttachmentLab.bytes;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -226,7 +226,7 @@ class GrantTest {
         shops.put(server, "a/1", "of a");
         shops.put(server, "b/1", "of b");
         SimulatedPeer device = shops.device(Shops.of("a"), server);
-        Content photo = shops.attachments.share(device, "a/2", bytes(100));
+        Blob photo = shops.attachments.share(device, "a/2", bytes(100));
         lab.run(2_000);
         assertThat(List.of(text(device, "a/1"), text(device, "b/1"))).containsExactly("of a", "nothing");
 

@@ -4,7 +4,7 @@ import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
@@ -13,7 +13,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.simulation.ContentDeliveryTest.Fixture;
+import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -47,7 +47,7 @@ class ReadFailureTest extends SessionFixture {
             fixture.startServer(server, true);
             device = fixture.device(Permissions.ALL);
             fixture.connect(device, server);
-            List<Content> photos = new ArrayList<>();
+            List<Blob> photos = new ArrayList<>();
 
             for (int i = 0; i < 20; i++) {
                 photos.add(fixture.photos.share(device, "photo-" + i, bytes(3_000 + i)));
@@ -58,7 +58,7 @@ class ReadFailureTest extends SessionFixture {
                 fixture.lab.run(15_000);
             }
 
-            fixture.runUntil(() -> ContentDeliveryTest.undelivered(device).isEmpty(), 60_000);
+            fixture.runUntil(() -> BlobDeliveryTest.undelivered(device).isEmpty(), 60_000);
             assertThat(photos)
                     .allSatisfy(photo ->
                             assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes((int) photo.length())));
@@ -84,7 +84,7 @@ class ReadFailureTest extends SessionFixture {
         assertThatThrownBy(() -> Lab.process(device).database().attachments().open(aborted))
                 .hasMessage("input/output error");
 
-        Content missing = AttachmentLab.elsewhere(bytes(2_000));
+        Blob missing = AttachmentLab.elsewhere(bytes(2_000));
         fixture.photos.refer(device, "photo", missing);
         fixture.photos.fetch(device, missing);
         fixture.lab.run(1_000);
@@ -103,7 +103,7 @@ class ReadFailureTest extends SessionFixture {
             fixture.connect(device, fixture.server);
 
             for (int i = 1; i <= 10; i++) {
-                Content photo = fixture.photos.share(device, "photo-" + i, bytes(2_000 + i));
+                Blob photo = fixture.photos.share(device, "photo-" + i, bytes(2_000 + i));
                 files(device).begin(FileDisk.TransientFault.READ_ERRORS);
                 fixture.logIn(device, "user-" + i % 2, Permissions.ALL);
                 fixture.lab.run(5_000);

@@ -3,7 +3,7 @@ package io.ibid.simulation;
 import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -204,7 +204,7 @@ class ReadOnlyRelayTest {
     @Test
     void a_photo_in_the_menu_passes_the_relays() {
         SimulatedPeer last = till(till(till(server)));
-        Content photo = shops.attachments.add(server, bytes(100_000));
+        Blob photo = shops.attachments.add(server, bytes(100_000));
         shops.attachments.refer(server, MENU, "tea", photo);
         lab.run(2_000);
         shops.attachments.fetch(last, photo);

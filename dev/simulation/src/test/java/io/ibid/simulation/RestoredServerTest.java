@@ -4,7 +4,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
@@ -21,7 +21,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.ContentDeliveryTest.Fixture;
+import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedBlobs;
@@ -99,8 +99,8 @@ class RestoredServerTest {
             evict(orders);
         }
 
-        Content photograph(String id, int length) {
-            Content photo = fixture.photos.share(till, id, bytes(length));
+        Blob photograph(String id, int length) {
+            Blob photo = fixture.photos.share(till, id, bytes(length));
             fixture.awaitDelivery(till, photo);
             fixture.evict(till, id);
             lab.run(500);
@@ -139,7 +139,7 @@ class RestoredServerTest {
             }
         }
 
-        boolean stores(Content content) {
+        boolean stores(Blob content) {
             try (Snapshot snapshot = till.disk().snapshot()) {
                 return BlobTable.isWhole(snapshot, content.id());
             }
@@ -323,7 +323,7 @@ class RestoredServerTest {
     @ParameterizedTest
     @ValueSource(ints = {1_000, 300_000})
     void a_photo_is_kept_for_the_period_and_arrives_again(int length) {
-        Content photo = shop.photograph("p", length);
+        Blob photo = shop.photograph("p", length);
         shop.disconnect();
         shop.lab.run(47 * HOUR_MS);
         shop.restoreAndConnect();
@@ -410,9 +410,9 @@ class RestoredServerTest {
     void old_photos_go_before_any_document() {
         set("evict_keep_delivered_bytes", 100_000);
         shop.finishAndEvict("2");
-        Content older = shop.photograph("older", 60_000);
+        Blob older = shop.photograph("older", 60_000);
         assertThat(shop.kept().bytes()).isGreaterThan(60_000);
-        Content newer = shop.photograph("newer", 60_001);
+        Blob newer = shop.photograph("newer", 60_001);
         assertThat(shop.kept().bytes()).isBetween(60_001L, 100_000L);
         shop.disconnect();
         shop.lab.run(25 * MINUTE_MS);
@@ -447,7 +447,7 @@ class RestoredServerTest {
 
     @Test
     void a_full_disk_takes_the_copies_and_gets_no_new_ones() {
-        Content photo = shop.photograph("p", 300_000);
+        Blob photo = shop.photograph("p", 300_000);
         shop.finish("2");
         database(shop.till).writer().reserve().watch(bytes -> !shop.stores(photo));
         shop.evict("2");
@@ -464,7 +464,7 @@ class RestoredServerTest {
     @Test
     void a_content_that_the_app_gives_up_is_not_kept() {
         shop.disconnect();
-        Content photo = shop.fixture.photos.share(shop.till, bytes(300_000));
+        Blob photo = shop.fixture.photos.share(shop.till, bytes(300_000));
         shop.fixture.evict(shop.till, "p");
         shop.server.blobs().fill(true);
         shop.connect();
@@ -481,7 +481,7 @@ class RestoredServerTest {
 
     @Test
     void a_login_that_may_not_read_them_deletes_the_copies_and_their_photos_at_once() {
-        Content photo = shop.photograph("p", 300_000);
+        Blob photo = shop.photograph("p", 300_000);
         shop.finishAndEvict("2");
         shop.logIn(
                 "b",

@@ -3,12 +3,12 @@ package io.ibid.simulation;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.AttachmentLab.bytes;
 import static io.ibid.simulation.AttachmentLab.read;
-import static io.ibid.simulation.ContentDeliveryTest.undelivered;
+import static io.ibid.simulation.BlobDeliveryTest.undelivered;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
-import io.ibid.simulation.ContentDeliveryTest.Fixture;
+import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,8 +22,8 @@ class SilentObjectStoreTest {
         fixture.server.blobs().silenceObjectStore(true);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         fixture.connect(till, fixture.server);
-        Content large = fixture.photos.share(till, "large", bytes(300_000));
-        Content small = fixture.photos.share(till, "small", bytes(100));
+        Blob large = fixture.photos.share(till, "large", bytes(300_000));
+        Blob small = fixture.photos.share(till, "small", bytes(100));
         fixture.lab.run(1_000);
         assertThat(read(fixture.server, small.id())).isNotNull();
 
@@ -36,8 +36,8 @@ class SilentObjectStoreTest {
 
     @Test
     void a_file_that_a_new_leader_lacks_does_not_delay_the_others() {
-        Content remote = fixture.photos.share(fixture.server, "remote", bytes(300_000));
-        Content local = fixture.photos.share(fixture.server, "local", bytes(300_001));
+        Blob remote = fixture.photos.share(fixture.server, "remote", bytes(300_000));
+        Blob local = fixture.photos.share(fixture.server, "local", bytes(300_001));
         fixture.server.blobs().dropLocalCopy(remote.id().toString());
         fixture.server.blobs().silenceObjectStore(true);
         SimulatedPeer viewer = fixture.lab.peer(false);

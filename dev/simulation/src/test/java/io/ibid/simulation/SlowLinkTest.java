@@ -2,7 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.network.Route;
@@ -33,7 +33,7 @@ class SlowLinkTest extends SessionFixture {
     }
 
     private AttachmentLab.Watched fetch(int bytes) {
-        Content content = attachments.share(server, "p" + bytes, AttachmentLab.bytes(bytes));
+        Blob content = attachments.share(server, "p" + bytes, AttachmentLab.bytes(bytes));
         lab.run(500);
         return attachments.fetch(device, content);
     }

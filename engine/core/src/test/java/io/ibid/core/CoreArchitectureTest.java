@@ -125,6 +125,7 @@ class CoreArchitectureTest {
                         "peer",
                         "wire",
                         "reconcile"));
+        SUBPACKAGES.put("attachment", List.of("delivery", "fetch", "store"));
         SUBPACKAGES.put("store", List.of("check", "decision", "change", "read", "image", "record"));
         SUBPACKAGES.put(
                 "query",

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.runtime.statement.AccessRule;
 import io.ibid.runtime.statement.AccessRules;
 import io.ibid.server.routing.Role;
@@ -202,12 +202,11 @@ class AccessRulesTest {
         try (OutputStream out = new GZIPOutputStream(archive)) {
             out.write("a line of a log".getBytes(UTF_8));
         }
-        try (HeldContent log = server.database.attachments().add(new ByteArrayInputStream(archive.toByteArray()));
-                HeldContent bundle = server.database
+        try (HeldBlob log = server.database.attachments().add(new ByteArrayInputStream(archive.toByteArray()));
+                HeldBlob bundle = server.database
                         .attachments()
                         .add(new ByteArrayInputStream("config_snapshot.json\0".getBytes(UTF_8)));
-                HeldContent photo =
-                        server.database.attachments().add(new ByteArrayInputStream("photo".getBytes(UTF_8)))) {
+                HeldBlob photo = server.database.attachments().add(new ByteArrayInputStream("photo".getBytes(UTF_8)))) {
             refer(RealServer.KEY, "__small_peer_info", log);
             refer(RealServer.KEY, "__small_peer_info", photo);
             assertThat(download(KEYS.get(AccessRule.DIAGNOSTICS), log)).isEqualTo(200);
@@ -224,14 +223,14 @@ class AccessRulesTest {
         }
     }
 
-    private static void refer(String key, String collection, HeldContent content) {
+    private static void refer(String key, String collection, HeldBlob content) {
         String token = "{'id': '" + content.id() + "', 'len': " + content.length() + ", 'metadata': {}}";
         assertThat(run(key, "INSERT INTO COLLECTION " + collection + " (f ATTACHMENT) DOCUMENTS ({'f': " + token + "})")
                         .statusCode())
                 .isEqualTo(200);
     }
 
-    private static int download(String key, HeldContent content) {
+    private static int download(String key, HeldBlob content) {
         return server.send("GET", "/attachments/" + content.id(), key, null).statusCode();
     }
 

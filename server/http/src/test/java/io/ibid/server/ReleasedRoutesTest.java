@@ -2,7 +2,7 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The routes of a release keep answering. Rows are added with each release, and never changed. */
 class ReleasedRoutesTest {
     private static RealServer server;
-    private static HeldContent attachment;
+    private static HeldBlob attachment;
 
     @BeforeAll
     static void start(@TempDir Path folder) {

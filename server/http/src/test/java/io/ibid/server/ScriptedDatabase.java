@@ -6,7 +6,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.api.ServedDatabase;
@@ -96,12 +96,12 @@ public final class ScriptedDatabase implements ServedDatabase {
     }
 
     @Override
-    public Optional<HeldContent> attachment(AttachmentId id, Permissions reader) {
+    public Optional<HeldBlob> attachment(AttachmentId id, Permissions reader) {
         return Optional.empty();
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content, Permissions uploader) {
+    public HeldBlob addAttachment(InputStream content, Permissions uploader) {
         throw new UnsupportedOperationException();
     }
 

@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;
 import io.ibid.transfer.client.StatementResult;
@@ -45,7 +45,7 @@ final class BatchWriter implements AutoCloseable {
     private final Set<Value> batchIds = new HashSet<>();
     private final Set<String> collections = new HashSet<>();
     /** The attachments whose documents are not written yet, oldest first. */
-    private final Deque<HeldContent> held = new ArrayDeque<>();
+    private final Deque<HeldBlob> held = new ArrayDeque<>();
 
     /** How many of the held attachments precede a document of the current batch. */
     private int heldForBatch;
@@ -78,7 +78,7 @@ final class BatchWriter implements AutoCloseable {
         if (IMPORT_BATCH_BYTES.isExceededBy(batchBytes + attachment.length())) {
             flush();
         }
-        HeldContent content = client.addAttachment(attachment.content());
+        HeldBlob content = client.addAttachment(attachment.content());
         if (content != null && IMPORT_BATCH_DOCUMENTS.isReachedBy(held.size() - heldForBatch)) {
             content.close(); // too many attachments are waiting for their documents to hold them all
         } else if (content != null) {
@@ -177,7 +177,7 @@ final class BatchWriter implements AutoCloseable {
                 held.remove().withdraw();
             }
         } finally {
-            held.forEach(HeldContent::close);
+            held.forEach(HeldBlob::close);
         }
     }
 

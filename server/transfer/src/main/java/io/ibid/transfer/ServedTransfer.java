@@ -3,7 +3,7 @@ package io.ibid.transfer;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Row;
@@ -40,13 +40,13 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
 
     @Override
     public @Nullable Content openAttachment(AttachmentId id) {
-        try (HeldContent held = transfer.attachment(id).orElse(null)) {
+        try (HeldBlob held = transfer.attachment(id).orElse(null)) {
             return held == null ? null : new Content(held.length(), held.open());
         }
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content) {
+    public HeldBlob addAttachment(InputStream content) {
         return transfer.addAttachment(content);
     }
 

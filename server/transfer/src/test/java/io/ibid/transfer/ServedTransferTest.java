@@ -3,7 +3,7 @@ package io.ibid.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -204,7 +204,7 @@ class ServedTransferTest {
     }
 
     private static String idOfZeros(int length) {
-        ContentDigest digest = new ContentDigest();
+        BlobDigest digest = new BlobDigest();
         digest.update(new byte[length]);
         return digest.finish().toString();
     }

@@ -6,7 +6,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
@@ -37,7 +37,7 @@ class AttachmentPriorityTest {
     void documents_pass_a_large_content_on_its_way() throws Exception {
         try (OpenDatabase has = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("has"), "photos"));
                 OpenDatabase wants = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("wants"), "photos"));
-                HeldContent video = has.attachments().add(endless(VIDEO_BYTES))) {
+                HeldBlob video = has.attachments().add(endless(VIDEO_BYTES))) {
             wants.subscribe("SELECT * FROM photos", Value.Struct.EMPTY);
             has.sync().start(List.of("127.0.0.1:0"), List.of());
             wants.sync().start(List.of(), has.sync().listening());

@@ -11,7 +11,7 @@ import io.ibid.cluster.objects.store.S3Store;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
@@ -65,7 +65,7 @@ class ObjectStoreTest {
             String attachment;
             try (OpenDatabase single = OpenDatabase.open(
                             DatabaseOptions.server(team.data("first").resolve("demo"), "demo"));
-                    HeldContent content = single.attachments().add(new ByteArrayInputStream(content(1)))) {
+                    HeldBlob content = single.attachments().add(new ByteArrayInputStream(content(1)))) {
                 single.execute(NOTE, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                         .close();
                 attachment = content.id().toString();

@@ -1,7 +1,7 @@
 package io.ibid.simulation.workload;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Upload;
+import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;

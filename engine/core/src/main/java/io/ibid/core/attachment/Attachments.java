@@ -1,5 +1,21 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.attachment.delivery.BlobDelivery;
+import io.ibid.core.attachment.delivery.Destinations;
+import io.ibid.core.attachment.fetch.AttachmentPeer;
+import io.ibid.core.attachment.fetch.AutoFetch;
+import io.ibid.core.attachment.fetch.DeliveryHooks;
+import io.ibid.core.attachment.fetch.Fetch;
+import io.ibid.core.attachment.fetch.FetchListener;
+import io.ibid.core.attachment.fetch.Fetches;
+import io.ibid.core.attachment.fetch.FileChecks;
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.attachment.store.Collector;
+import io.ibid.core.attachment.store.Inventory;
+import io.ibid.core.attachment.store.MissingBlobs;
+import io.ibid.core.attachment.store.Pins;
+import io.ibid.core.attachment.store.UnreferencedBlobs;
+import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
@@ -37,9 +53,10 @@ public final class Attachments implements SideChannel {
     private final Writer writer;
     private final Pins pins = new Pins();
     private final Fetches fetches;
+    private final BlobDelivery delivery;
     private final FileChecks fileChecks;
     private final Collector collector;
-    private final MissingContents missing;
+    private final MissingBlobs missing;
     private final boolean isServer;
 
     /** The pinned blobs that a single upload has brought, and that no other upload has added since. */
@@ -63,14 +80,27 @@ public final class Attachments implements SideChannel {
         this.writer = writer;
         this.isServer = destinations.isServer();
         this.inventory = new Inventory(env, table, published);
-        this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions, destinations);
+        this.collector = new Collector(inventory, published, writer, pins, this::isFetching, isServer);
+        this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions, collector, this::delivery);
+        this.delivery = new BlobDelivery(fetches, published, writer, destinations, pins);
         this.fileChecks = new FileChecks(env);
-        this.collector = fetches.collector;
-        this.missing = new MissingContents(inventory, published, fetches::isRunning);
-        env.blobs().retain(name -> is(name, true), name -> is(name, false));
+        this.missing = new MissingBlobs(inventory, published, this::isFetching);
+        inventory.damaged.listen((id, damage) -> {
+            delivery.onDamaged(id, damage);
+            fetches.onDamaged();
+        });
+        env.blobs().retain(name -> hasFile(name, true), name -> hasFile(name, false));
     }
 
-    private boolean is(String name, boolean isWhole) {
+    private boolean isFetching(AttachmentId id) {
+        return fetches.isRunning(id);
+    }
+
+    private DeliveryHooks delivery() {
+        return delivery;
+    }
+
+    private boolean hasFile(String name, boolean isWhole) {
         AttachmentId id = AttachmentId.parse(name);
         BlobTable.Head head = id == null ? null : table.head(id);
         return head != null && head.isWhole() == isWhole && head.isFile();
@@ -80,7 +110,7 @@ public final class Attachments implements SideChannel {
     public void collect(LongSupplier graceMs) {
         collector.start(graceMs);
         if (!isServer) {
-            fetches.handover.auditFolder();
+            delivery.auditFolder();
         }
     }
 
@@ -90,7 +120,7 @@ public final class Attachments implements SideChannel {
     }
 
     /** Any thread may call this. The methods of the result state their own threads. */
-    public UnreferencedContents unreferenced() {
+    public UnreferencedBlobs unreferenced() {
         return collector.unreferenced;
     }
 
@@ -102,7 +132,7 @@ public final class Attachments implements SideChannel {
     /** Handles a commit. The database must pass every commit. */
     public void onCommit(Commit commit) {
         commit.newReferences().forEach(collector::onReferenced);
-        fetches.handover.onCommit(commit);
+        delivery.onCommit(commit);
     }
 
     /**
@@ -140,20 +170,20 @@ public final class Attachments implements SideChannel {
     }
 
     /** Any thread. */
-    public MissingContents missing() {
+    public MissingBlobs missing() {
         return missing;
     }
 
     /** Returns whether this process has met a server of an earlier release, which sends no receipts. Any thread. */
     public boolean hasMetServerWithoutReceipts() {
-        return fetches.handover.hasMetServerWithoutReceipts();
+        return delivery.hasMetServerWithoutReceipts();
     }
 
     /**
      * Returns the undelivered blobs that a server has rejected for their size since this process started. Any thread.
      */
     public Set<AttachmentId> tooLargeForServer() {
-        return fetches.handover.outgoing.tooLarge();
+        return delivery.tooLarge();
     }
 
     /** Returns the blobs whose files this process has found damaged. Any thread. */
@@ -186,7 +216,7 @@ public final class Attachments implements SideChannel {
     /** The outcome of an {@link #add}. */
     public sealed interface Added {
         /** The blob is durable and pinned. */
-        record Kept(Content content) implements Added {}
+        record Kept(Blob blob) implements Added {}
 
         record Failed(Throwable cause) implements Added {}
     }
@@ -197,12 +227,12 @@ public final class Attachments implements SideChannel {
      */
     public void add(Upload upload, Consumer<Added> done) {
         AttachmentId id = upload.id();
-        if (collector.isLeaving(id, () -> add(upload, done))) {
+        if (collector.isBeingDeleted(id, () -> add(upload, done))) {
             return;
         }
-        Content known;
+        Blob known;
         try {
-            known = inventory.content(id);
+            known = inventory.blob(id);
         } catch (IbidException unreadable) {
             done.accept(new Added.Failed(unreadable));
             return;
@@ -233,7 +263,7 @@ public final class Attachments implements SideChannel {
                 if (isServer) {
                     rows.add(newGrace(id));
                 }
-                fetches.handover.store(id, rows, false, decided -> added(id, decided, done));
+                delivery.store(id, rows, false, decided -> added(id, decided, done));
             } else {
                 unpin(id);
                 done.accept(new Added.Failed(failure));
@@ -242,11 +272,11 @@ public final class Attachments implements SideChannel {
     }
 
     /** Passes the blob to the caller, even if a failed read prevents announcing it. */
-    private void keep(Content content, Consumer<Added> done) {
+    private void keep(Blob blob, Consumer<Added> done) {
         try {
-            fetches.arrived(content.id());
+            fetches.arrived(blob.id());
         } finally {
-            done.accept(new Added.Kept(content));
+            done.accept(new Added.Kept(blob));
         }
     }
 
@@ -271,9 +301,9 @@ public final class Attachments implements SideChannel {
     }
 
     private void added(AttachmentId id, Decided decided, Consumer<Added> done) {
-        Content content;
+        Blob blob;
         try {
-            content = inventory.content(id);
+            blob = inventory.blob(id);
         } catch (IbidException unreadable) {
             unpin(id);
             done.accept(new Added.Failed(unreadable));
@@ -287,28 +317,28 @@ public final class Attachments implements SideChannel {
             unpin(id);
             done.accept(new Added.Failed(new IbidException(
                     ErrorCode.STORE_CORRUPT, "The stored file of the attachment " + id + " is damaged; add it again")));
-        } else if (content == null) {
+        } else if (blob == null) {
             throw new AssertionError("the attachment " + id + " is durable and not here");
         } else {
-            keep(content, done);
+            keep(blob, done);
         }
     }
 
     /** Pins and returns the blob. Returns null unless the blob is complete and this peer's login may see it. */
-    public @Nullable Content find(AttachmentId id) {
-        if (collector.isLeaving(id, () -> {}) || isHidden(id)) {
+    public @Nullable Blob find(AttachmentId id) {
+        if (collector.isBeingDeleted(id, () -> {}) || isHidden(id)) {
             return null;
         }
-        Content content = inventory.content(id);
-        if (content != null) {
+        Blob blob = inventory.blob(id);
+        if (blob != null) {
             pins.add(id);
         }
-        return content;
+        return blob;
     }
 
     /** A pin does not make a blob visible, because it may belong to a handle or a transfer of the former user. */
     private boolean isHidden(AttachmentId id) {
-        return collector.isDiscarded(id) || (!collector.isUnattached(id) && fetches.handover.hides(id));
+        return collector.isDiscarded(id) || (!collector.isUnattached(id) && delivery.hides(id));
     }
 
     /**
@@ -331,7 +361,7 @@ public final class Attachments implements SideChannel {
         collector.discard(id);
     }
 
-    /** Discards every content that documents no longer refer to, and then calls back with null or with the failure. */
+    /** Discards every blob that documents no longer refer to, and then calls back with null or with the failure. */
     public void discardUnreferenced(Consumer<@Nullable Throwable> done) {
         collector.discardUnreferenced(null, done);
     }
@@ -343,15 +373,15 @@ public final class Attachments implements SideChannel {
      * @param wasAdded whether the handle came from {@link #add}, so that the application may be about to write its
      *     token
      */
-    public @Nullable Content reclaim(AttachmentId id, boolean wasAdded) {
-        Content content = collector.isLeaving(id, () -> {}) ? null : inventory.content(id);
-        if (content != null) {
+    public @Nullable Blob reclaim(AttachmentId id, boolean wasAdded) {
+        Blob blob = collector.isBeingDeleted(id, () -> {}) ? null : inventory.blob(id);
+        if (blob != null) {
             pins.add(id);
             if (wasAdded && !collector.isReferenced(id)) {
                 collector.onAdded(id);
             }
         }
-        return content;
+        return blob;
     }
 
     /** Adds a further pin to a blob that is pinned already. */
@@ -372,19 +402,19 @@ public final class Attachments implements SideChannel {
      * @param length the length in the token
      */
     public void fetch(AttachmentId id, long length, FetchListener listener) {
-        if (collector.isLeaving(id, () -> fetch(id, length, listener))) {
+        if (collector.isBeingDeleted(id, () -> fetch(id, length, listener))) {
             return;
         }
-        Content content = find(id);
-        if (content == null) {
+        Blob blob = find(id);
+        if (blob == null) {
             fetches.fetch(id, length, listener);
-        } else if (!isServer && fileChecks.isDue(content)) {
-            fileChecks.check(content, listener, () -> unpin(id), () -> fetch(id, length, listener));
-        } else if (content.length() == length) {
-            listener.completed(content);
+        } else if (!isServer && fileChecks.isDue(blob)) {
+            fileChecks.check(blob, listener, () -> unpin(id), () -> fetch(id, length, listener));
+        } else if (blob.length() == length) {
+            listener.completed(blob);
         } else {
             pins.remove(id);
-            listener.failed(Fetch.wrongLength(id, length, content.length()));
+            listener.failed(Fetch.wrongLength(id, length, blob.length()));
         }
     }
 
@@ -401,10 +431,10 @@ public final class Attachments implements SideChannel {
 
     @Override
     public Handler open(ChannelLink link) {
-        AttachmentPeer peer = new AttachmentPeer(link, fetches, fetches.inventory);
+        AttachmentPeer peer = new AttachmentPeer(link, fetches, inventory);
         try {
             fetches.connected(peer);
-            // On a device, most unconfirmed references are to contents that it will never fetch.
+            // On a device, most unconfirmed references are to blobs that it will never fetch.
             if (isServer && link.usesLogins()) {
                 fetches.sharing.askToVouchForAll(peer);
             }
@@ -418,6 +448,7 @@ public final class Attachments implements SideChannel {
     /** Fails all fetches with this cause, because the database closes. */
     public void close(IbidException cause) {
         fileChecks.close(cause);
+        delivery.close();
         fetches.close(cause);
     }
 }

@@ -127,14 +127,14 @@ public final class Database {
                 publisher::snapshotForSessions,
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS),
-                new ContentDestinations(
+                new BlobDestinations(
                         config.sync().isServer(), sync, () -> presence().graph()));
         publisher.listen(attachments::onCommit);
         writer.whenWritten(commit -> ForbiddenDataErasure.eraseDocuments(
                 commit, sync.access().login().grant().permissions(), env.durable()));
         publisher.listen(commit -> ForbiddenDataErasure.discardContents(
                 commit, sync.access().login().grant().permissions(), attachments));
-        sync.status().undelivered().add(new ContentWork(sync, attachments, contents));
+        sync.status().undelivered().add(new BlobWork(sync, attachments, contents));
         store.register(attachments.missing());
         this.presence = new Presence(
                 config.sync().peerKey(),

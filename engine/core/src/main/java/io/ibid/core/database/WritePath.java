@@ -137,7 +137,7 @@ public final class WritePath implements Writer {
     }
 
     @Override
-    public void submitContent(Decision decision, Consumer<Decided> done) {
+    public void submitBlob(Decision decision, Consumer<Decided> done) {
         contentWriter.submit(decision, done);
     }
 

@@ -1,6 +1,6 @@
 package io.ibid.core.salvage;
 
-import io.ibid.core.attachment.ContentSalvage;
+import io.ibid.core.attachment.store.BlobSalvage;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
@@ -129,7 +129,7 @@ public final class StoreSalvage {
                         0),
                 head);
         documents = rebuild.documents(delivery);
-        new ContentSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
+        new BlobSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
         rebuild.dropWhatCheckRefuses();
     }
 }

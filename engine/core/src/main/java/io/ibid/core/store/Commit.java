@@ -37,7 +37,7 @@ public final class Commit implements AutoCloseable {
     private final List<DocumentKey> behindReleasedCopy;
     private final List<DocumentKey> repairs;
     private final List<AttachmentId> newReferences;
-    private final List<Reference> givenUpContents;
+    private final List<Reference> givenUpBlobs;
 
     Commit(
             long id,
@@ -51,7 +51,7 @@ public final class Commit implements AutoCloseable {
             List<DocumentKey> behindReleasedCopy,
             List<DocumentKey> repairs,
             List<AttachmentId> newReferences,
-            List<Reference> givenUpContents) {
+            List<Reference> givenUpBlobs) {
         this.id = id;
         this.hlc = hlc;
         this.origin = origin;
@@ -63,7 +63,7 @@ public final class Commit implements AutoCloseable {
         this.behindReleasedCopy = behindReleasedCopy;
         this.repairs = repairs;
         this.newReferences = newReferences;
-        this.givenUpContents = givenUpContents;
+        this.givenUpBlobs = givenUpBlobs;
     }
 
     public long id() {
@@ -180,8 +180,8 @@ public final class Commit implements AutoCloseable {
     }
 
     /** Returns the tokens whose undelivered blobs the application has discarded. */
-    public List<Reference> givenUpContents() {
-        return givenUpContents;
+    public List<Reference> givenUpBlobs() {
+        return givenUpBlobs;
     }
 
     @Override

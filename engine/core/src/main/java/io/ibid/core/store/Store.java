@@ -22,7 +22,7 @@ import io.ibid.core.store.decision.Spill;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.read.SystemRows;
@@ -332,7 +332,7 @@ public final class Store implements AutoCloseable {
                 applied.behindReleasedCopy(),
                 applied.repairs(),
                 applied.newReferences(),
-                UndeliveredContents.removedBy(change.sidePuts()));
+                UndeliveredBlobTable.removedBy(change.sidePuts()));
     }
 
     /** Makes a commit visible to {@link #published}. Commits are published in order, each once its batch is durable. */

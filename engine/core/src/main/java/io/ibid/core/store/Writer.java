@@ -24,7 +24,7 @@ public interface Writer {
     /**
      * As {@link #submit}, for the rows of a blob. These writes keep their order, but may overtake an open transaction.
      */
-    default void submitContent(Decision decision, Consumer<Decided> done) {
+    default void submitBlob(Decision decision, Consumer<Decided> done) {
         submit(decision, done);
     }
 

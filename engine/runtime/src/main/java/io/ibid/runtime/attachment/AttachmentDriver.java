@@ -1,7 +1,7 @@
 package io.ibid.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -34,7 +34,7 @@ public final class AttachmentDriver {
     public void add(BlobUpload finished, Consumer<PinnedBlob> done, Consumer<Throwable> failed) {
         attachments.add(finished.upload, added -> {
             switch (added) {
-                case Attachments.Added.Kept(Content blob) -> done.accept(new PinnedBlob(blob, attachments, loop));
+                case Attachments.Added.Kept(Blob blob) -> done.accept(new PinnedBlob(blob, attachments, loop));
                 case Attachments.Added.Failed(Throwable cause) -> failed.accept(cause);
             }
         });
@@ -42,7 +42,7 @@ public final class AttachmentDriver {
 
     /** Returns the blob, or null unless it is complete and this peer's login may see it. */
     public @Nullable PinnedBlob find(AttachmentId id) {
-        Content blob = attachments.find(id);
+        Blob blob = attachments.find(id);
         return blob == null ? null : new PinnedBlob(blob, attachments, loop);
     }
 
@@ -52,7 +52,7 @@ public final class AttachmentDriver {
      * @throws IbidException {@code store/attachment-not-found}
      */
     public PinnedBlob reclaim(AttachmentId id, boolean wasAdded) {
-        Content blob = attachments.reclaim(id, wasAdded);
+        Blob blob = attachments.reclaim(id, wasAdded);
         if (blob == null) {
             throw new IbidException(ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The attachment " + id + " is gone");
         }

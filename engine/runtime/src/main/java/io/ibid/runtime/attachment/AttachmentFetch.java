@@ -1,8 +1,8 @@
 package io.ibid.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
-import io.ibid.core.attachment.FetchListener;
+import io.ibid.core.attachment.fetch.FetchListener;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
@@ -151,7 +151,7 @@ public final class AttachmentFetch implements AutoCloseable {
         }
 
         @Override
-        public void completed(Content blob) {
+        public void completed(Blob blob) {
             PinnedBlob pinned = new PinnedBlob(blob, attachments, loop);
             end(() -> observer.completed(pinned), pinned::close);
         }

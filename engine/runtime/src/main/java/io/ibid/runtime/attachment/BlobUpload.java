@@ -1,6 +1,6 @@
 package io.ibid.runtime.attachment;
 
-import io.ibid.core.attachment.Upload;
+import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.database.DiskQuota;
 import io.ibid.core.error.IbidException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.ibid.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Content;
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One pin of a complete blob, which keeps the blob here even if no document refers to it. Any thread. */
 public final class PinnedBlob implements AutoCloseable {
-    private final Content blob;
+    private final Blob blob;
     private final Attachments attachments;
     private final Executor loop;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Takes over a pin that the core has added. */
-    PinnedBlob(Content blob, Attachments attachments, Executor loop) {
+    PinnedBlob(Blob blob, Attachments attachments, Executor loop) {
         this.blob = blob;
         this.attachments = attachments;
         this.loop = loop;
@@ -33,7 +33,7 @@ public final class PinnedBlob implements AutoCloseable {
     /**
      * Returns {@code count} bytes, or fewer at the end of the blob. Blocks, so it must run off the loop.
      *
-     * @throws IbidException {@code store/attachment-not-found} if this pin is closed, and as {@link Content#read}
+     * @throws IbidException {@code store/attachment-not-found} if this pin is closed, and as {@link Blob#read}
      */
     public byte[] read(long offset, int count) {
         requireOpen();

@@ -3,7 +3,7 @@ package io.ibid.peer.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.testkit.Command;
@@ -40,7 +40,7 @@ final class AttachmentKillTest {
                 for (String line : acknowledged) {
                     String[] words = line.split(" ");
                     AttachmentId id = AttachmentId.parse(words[1]);
-                    try (HeldContent content = database.attachments().find(id).orElseThrow()) {
+                    try (HeldBlob content = database.attachments().find(id).orElseThrow()) {
                         byte[] expected = bytes(Integer.parseInt(words[0]));
                         assertThat(Arrays.equals(content.read(0, expected.length + 1), expected))
                                 .isTrue();
@@ -93,7 +93,7 @@ final class AttachmentKillTest {
             // Never closed: the process is killed.
             OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(Path.of(arguments[0]), "photos"));
             for (int seed = (int) (System.nanoTime() & 0xffff); ; seed++) {
-                HeldContent content = database.attachments().add(new ByteArrayInputStream(bytes(seed)));
+                HeldBlob content = database.attachments().add(new ByteArrayInputStream(bytes(seed)));
                 System.out.println("kept " + seed + " " + content.id());
             }
         }

@@ -1,6 +1,6 @@
 package io.ibid.web.disk;
 
-import io.ibid.core.attachment.Erasure;
+import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Logs;

@@ -7,7 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -134,7 +134,7 @@ final class FolderFixture {
 
     private static void takePhoto(OpenDatabase device, String id, int repetitions) {
         byte[] light = LIGHT.repeat(repetitions).getBytes(StandardCharsets.US_ASCII);
-        try (HeldContent photo = device.attachments().add(new ByteArrayInputStream(light))) {
+        try (HeldBlob photo = device.attachments().add(new ByteArrayInputStream(light))) {
             execute(device, """
                     INSERT INTO COLLECTION photos (image ATTACHMENT)
                     DOCUMENTS ({'_id': '%s', 'image': {'id': '%s', 'len': %d, 'metadata': {}}})""".formatted(id, photo.id(), light.length));

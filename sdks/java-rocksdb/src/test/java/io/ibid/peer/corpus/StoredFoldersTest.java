@@ -18,7 +18,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
@@ -178,7 +178,7 @@ class StoredFoldersTest {
             Value.Struct token = (Value.Struct) ((Value.Struct) Json.parse(row)).get("image");
             AttachmentId id = AttachmentId.parse(((Value.Text) token.get("id")).value());
             int length = (int) ((Value.Int) token.get("len")).value();
-            try (HeldContent photo = database.attachments().find(id).orElseThrow()) {
+            try (HeldBlob photo = database.attachments().find(id).orElseThrow()) {
                 assertThat(new String(photo.read(0, length), StandardCharsets.US_ASCII))
                         .isEqualTo(LIGHT.repeat(length / LIGHT.length()));
             }

@@ -80,7 +80,7 @@ final class ReplicaEraser implements Runnable {
         String text = Long.toString(erasureMs);
         try {
             if (!Files.exists(record) || !Files.readString(record).equals(text)) {
-                replica.eraseRemovedContents();
+                replica.eraseRemovedBlobs();
                 Files.writeString(record, text);
             }
         } catch (IOException e) {

@@ -3,7 +3,7 @@ package io.ibid.cluster.objects;
 import static io.ibid.cluster.objects.store.ObjectThreshold.RELEASED_ATTACHMENTS;
 
 import io.ibid.cluster.objects.store.SealedFiles;
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -89,7 +89,7 @@ final class SharedAttachments {
     void upload(Blobs local, String content, long term) {
         requireStore();
         SealedFiles.Output out = store.files().create(prefix + content + "/" + term + "-" + uploads.incrementAndGet());
-        ContentDigest digest = new ContentDigest();
+        BlobDigest digest = new BlobDigest();
         try (Blobs.Reading file = local.open(content)) {
             byte[] block = new byte[BLOCK_BYTES];
             for (long at = 0, count = BLOCK_BYTES; file != null && count == BLOCK_BYTES; at += count) {

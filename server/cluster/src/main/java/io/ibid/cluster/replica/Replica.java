@@ -215,8 +215,8 @@ public final class Replica implements AutoCloseable {
     /**
      * Starts to remove erased blobs that are small enough to be stored inline from the store's files. Does not block.
      */
-    public void eraseRemovedContents() {
-        store.eraseRemovedContents();
+    public void eraseRemovedBlobs() {
+        store.eraseRemovedBlobs();
     }
 
     /** Hashes a {@link #confirmedSnapshot}, which means reading all of it. */

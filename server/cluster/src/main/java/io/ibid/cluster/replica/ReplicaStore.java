@@ -92,9 +92,9 @@ final class ReplicaStore implements AutoCloseable {
         }
     }
 
-    synchronized void eraseRemovedContents() {
+    synchronized void eraseRemovedBlobs() {
         if (storage != null) {
-            new BlobTable(storage).eraseRemovedContents();
+            new BlobTable(storage).eraseRemovedBlobs();
         }
     }
 

@@ -16,7 +16,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.transport.tls.PeerCredential;
@@ -131,7 +131,7 @@ class ClusterNodeTest {
         NodeOptions first = encrypted("a");
         String photo;
         try (OpenDatabase single = OpenDatabase.open(first.main());
-                HeldContent content = single.attachments()
+                HeldBlob content = single.attachments()
                         .add(new ByteArrayInputStream(secret.repeat(21_000).getBytes(UTF_8)))) {
             photo = content.id().toString();
         }

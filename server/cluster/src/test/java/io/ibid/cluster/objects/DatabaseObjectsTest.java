@@ -9,11 +9,11 @@ import static io.ibid.cluster.objects.store.ObjectThreshold.UNCHANGED_LOG_RECORD
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.attachment.Erasure;
+import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.testkit.Wait;
@@ -226,7 +226,7 @@ class DatabaseObjectsTest {
     }
 
     private static AttachmentId add(OpenDatabase database, byte[] content) {
-        try (HeldContent held = database.attachments().add(new ByteArrayInputStream(content))) {
+        try (HeldBlob held = database.attachments().add(new ByteArrayInputStream(content))) {
             return held.id();
         }
     }

@@ -13,7 +13,7 @@ import io.ibid.cluster.replica.StoreHash;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.runtime.encryption.DataCipher;
@@ -217,13 +217,13 @@ final class Replicas implements Join.Cluster, AutoCloseable {
     }
 
     static AttachmentId attach(OpenDatabase database) {
-        try (HeldContent content = database.attachments().add(new ByteArrayInputStream(LARGE_CONTENT))) {
+        try (HeldBlob content = database.attachments().add(new ByteArrayInputStream(LARGE_CONTENT))) {
             return content.id();
         }
     }
 
     static void assertAttached(OpenDatabase database, AttachmentId id) {
-        try (HeldContent content = database.attachments().find(id).orElseThrow()) {
+        try (HeldBlob content = database.attachments().find(id).orElseThrow()) {
             assertThat(content.read(0, LARGE_CONTENT.length)).isEqualTo(LARGE_CONTENT);
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.objects.store.FolderStore;
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -22,7 +22,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.runtime.encryption.DataCipher;
@@ -44,7 +44,7 @@ class SharedAttachmentsTest {
 
     static {
         new Random(1).nextBytes(CONTENT);
-        ContentDigest digest = new ContentDigest();
+        BlobDigest digest = new BlobDigest();
         digest.update(CONTENT);
         ID = digest.finish();
     }
@@ -151,7 +151,7 @@ class SharedAttachmentsTest {
         DatabaseOptions options = DatabaseOptions.server(folder.resolve("shop"), "shop");
         AttachmentId id;
         try (OpenDatabase database = OpenDatabase.open(options);
-                HeldContent held = database.attachments().add(new ByteArrayInputStream(content))) {
+                HeldBlob held = database.attachments().add(new ByteArrayInputStream(content))) {
             id = held.id();
         }
         Path file = folder.resolve("shop/ditto_attachments/" + id);

@@ -1,7 +1,7 @@
 package io.ibid.server.admin;
 
-import io.ibid.core.attachment.Erasure;
-import io.ibid.core.attachment.UnreferencedContents;
+import io.ibid.core.attachment.store.Erasure;
+import io.ibid.core.attachment.store.UnreferencedBlobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
@@ -37,7 +37,7 @@ public final class ErasureHandler {
             throw new IbidException(
                     ErrorCode.VALIDATION, "the parameter after is not the id of an attachment: " + after);
         }
-        List<UnreferencedContents.Listed> page = attachments(exchange).unreferenced(last, PAGE_ROWS);
+        List<UnreferencedBlobs.Listed> page = attachments(exchange).unreferenced(last, PAGE_ROWS);
         exchange.sendJson(
                 200,
                 Value.Struct.builder()
@@ -53,7 +53,7 @@ public final class ErasureHandler {
                         .build());
     }
 
-    private static Value row(UnreferencedContents.Listed content) {
+    private static Value row(UnreferencedBlobs.Listed content) {
         long sinceMs = content.sinceMs();
         return Value.Struct.builder()
                 .put("id", Value.of(content.id().toString()))

@@ -4,7 +4,7 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.ServerResponseHeaders;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
 import io.ibid.server.database.PerDatabase;
@@ -45,7 +45,7 @@ public final class AttachmentHandler {
     /** Sends a blob, or the range of it that the request names. */
     public void send(Exchange exchange) throws InterruptedException {
         try (Lease place = awaitPlace(exchange);
-                HeldContent content = find(exchange)) {
+                HeldBlob content = find(exchange)) {
             // The id is a hash of the data, which makes it a strong validator.
             String etag = "\"" + content.id() + "\"";
             ByteRange range = requestedRange(exchange, etag, content.length());
@@ -74,7 +74,7 @@ public final class AttachmentHandler {
     }
 
     /** Finds the requested blob. One that the key may not read is reported as not found. */
-    private HeldContent find(Exchange exchange) {
+    private HeldBlob find(Exchange exchange) {
         exchange.principal().requireValid(); // the request may have waited
         String id = exchange.parameter("id");
         return Optional.ofNullable(AttachmentId.parse(id))
@@ -100,7 +100,7 @@ public final class AttachmentHandler {
         return range != null && applies ? ByteRange.of(range, length) : null;
     }
 
-    private static void send(Exchange exchange, int status, HeldContent content, ByteRange range, byte[] first) {
+    private static void send(Exchange exchange, int status, HeldBlob content, ByteRange range, byte[] first) {
         exchange.sendUncompressed(
                 status,
                 BYTES,
@@ -108,7 +108,7 @@ public final class AttachmentHandler {
                 out -> copy(content, range, first, exchange.principal(), out));
     }
 
-    private static void copy(HeldContent content, ByteRange range, byte[] first, Principal principal, OutputStream out)
+    private static void copy(HeldBlob content, ByteRange range, byte[] first, Principal principal, OutputStream out)
             throws IOException {
         for (long offset = range.start(); offset < range.end(); offset += PIECE_BYTES) {
             if (!principal.isValid()) {
@@ -118,7 +118,7 @@ public final class AttachmentHandler {
         }
     }
 
-    private static byte[] piece(HeldContent content, long offset, ByteRange range) {
+    private static byte[] piece(HeldBlob content, long offset, ByteRange range) {
         return content.read(offset, (int) Math.min(PIECE_BYTES, range.end() - offset));
     }
 
@@ -146,7 +146,7 @@ public final class AttachmentHandler {
     }
 
     private Value store(Exchange exchange, InputStream file) {
-        try (HeldContent content = databases
+        try (HeldBlob content = databases
                 .of(exchange.database())
                 .addAttachment(file, exchange.principal().permissions())) {
             exchange.principal().requireValid();

@@ -5,7 +5,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.ResourceShare;
@@ -57,10 +57,10 @@ public interface ServedDatabase {
     QueryType typeOf(String statement);
 
     /** Returns an attachment's blob, if it is complete on this server and the reader may read it. */
-    Optional<HeldContent> attachment(AttachmentId id, Permissions reader);
+    Optional<HeldBlob> attachment(AttachmentId id, Permissions reader);
 
     /** Stores the rest of the stream as an attachment's blob. */
-    HeldContent addAttachment(InputStream content, Permissions uploader);
+    HeldBlob addAttachment(InputStream content, Permissions uploader);
 
     /** Waits until the commit is published on this server. Returns false after the timeout. */
     boolean awaitCommit(long commitId, long timeoutMs) throws InterruptedException;

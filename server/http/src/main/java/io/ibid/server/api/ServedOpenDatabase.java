@@ -8,7 +8,7 @@ import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.runtime.statement.Execution;
@@ -69,12 +69,12 @@ public final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
-    public Optional<HeldContent> attachment(AttachmentId id, Permissions reader) {
+    public Optional<HeldBlob> attachment(AttachmentId id, Permissions reader) {
         return database.attachments().find(id, reader);
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content, Permissions uploader) {
+    public HeldBlob addAttachment(InputStream content, Permissions uploader) {
         return database.attachments().add(content, uploader);
     }
 

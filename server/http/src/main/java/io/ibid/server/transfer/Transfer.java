@@ -4,7 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.admission.ClientShare;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.audit.StatementAudit;
@@ -60,11 +60,11 @@ public final class Transfer {
         }
     }
 
-    public Optional<HeldContent> attachment(AttachmentId id) {
+    public Optional<HeldBlob> attachment(AttachmentId id) {
         return database.attachment(id, principal.permissions());
     }
 
-    public HeldContent addAttachment(InputStream content) {
+    public HeldBlob addAttachment(InputStream content) {
         try {
             return database.addAttachment(content, principal.permissions());
         } catch (IbidException e) {

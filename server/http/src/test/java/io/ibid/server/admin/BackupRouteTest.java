@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
@@ -31,7 +31,7 @@ public final class BackupRouteTest {
     private Path directory;
 
     private static AttachmentId attach(RealServer server, int bytes) {
-        try (HeldContent content = server.database.attachments().add(new ByteArrayInputStream(new byte[bytes]))) {
+        try (HeldBlob content = server.database.attachments().add(new ByteArrayInputStream(new byte[bytes]))) {
             return content.id();
         }
     }

@@ -10,7 +10,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
@@ -134,7 +134,7 @@ final class DatabasesTest {
         run("/shop", shopKey, insert("of-shop"));
         assertThat(run("/shop", "ALTER SYSTEM SET tombstone_ttl_hours = 4321")).startsWith("200");
         assertThat(run("", "SHOW tombstone_ttl_hours")).startsWith("200").doesNotContain("4321");
-        try (HeldContent photo = server.database.attachments().add(new ByteArrayInputStream(new byte[] {1}))) {
+        try (HeldBlob photo = server.database.attachments().add(new ByteArrayInputStream(new byte[] {1}))) {
             assertThat(server.call("GET", "/api/v5/attachments/" + photo.id(), null)
                             .statusCode())
                     .isEqualTo(200);

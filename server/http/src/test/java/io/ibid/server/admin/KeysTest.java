@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
@@ -198,7 +198,7 @@ final class KeysTest {
     void a_download_ends_when_its_key_is_revoked() throws Exception {
         String key = create("'name': 'downloader', 'role': 'read'");
         // More than the sockets' buffers hold, so that the server is still sending at the revocation.
-        try (HeldContent video = server.database.attachments().add(new ByteArrayInputStream(new byte[24 << 20]))) {
+        try (HeldBlob video = server.database.attachments().add(new ByteArrayInputStream(new byte[24 << 20]))) {
             HttpRequest request = HttpRequest.newBuilder(server.uri("/api/v5/attachments/" + video.id()))
                     .header("Authorization", key)
                     .build();

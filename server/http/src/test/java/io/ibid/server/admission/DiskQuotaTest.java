@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
@@ -101,7 +101,7 @@ final class DiskQuotaTest {
             Wait.until(() -> run(device, "DELETE FROM notes WHERE _id = 'old'") == 1);
             Wait.until(() -> !server.execute("SELECT * FROM notes").body().contains("old"));
 
-            try (HeldContent photo = device.attachments().add(new ByteArrayInputStream(noise(2_000_000)))) {
+            try (HeldBlob photo = device.attachments().add(new ByteArrayInputStream(noise(2_000_000)))) {
                 run(
                         device,
                         "INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'_id': 'new', 'photo': {'id': '"

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -56,7 +56,7 @@ public class AttachmentUploadTest {
     }
 
     private static String idOf(String content) {
-        ContentDigest digest = new ContentDigest();
+        BlobDigest digest = new BlobDigest();
         digest.update(content.getBytes(ISO_8859_1));
         return digest.finish().toString();
     }

@@ -10,7 +10,7 @@ import io.ibid.Ditto;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.server.RealServer;
@@ -122,11 +122,11 @@ final class StoredShopTest {
         AttachmentId id = AttachmentId.parse(((Value.Text) ((Value.Struct) row.get("photo")).get("id")).value());
         byte[] expected = ShopFixture.photoOf(order);
         Wait.until(() -> {
-            Optional<HeldContent> found = server.database.attachments().find(id);
-            found.ifPresent(HeldContent::close);
+            Optional<HeldBlob> found = server.database.attachments().find(id);
+            found.ifPresent(HeldBlob::close);
             return found.isPresent();
         });
-        try (HeldContent photo = server.database.attachments().find(id).orElseThrow()) {
+        try (HeldBlob photo = server.database.attachments().find(id).orElseThrow()) {
             assertThat(photo.read(0, expected.length)).isEqualTo(expected);
         }
     }

@@ -15,7 +15,7 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.runtime.attachment.AttachmentFetch;
@@ -268,7 +268,7 @@ class LogRequestTest {
     void a_device_that_reads_everything_cannot_fetch_the_log_of_another(boolean copiesToken) throws Exception {
         try (Ditto one = appBesideServer("one");
                 OpenDatabase other = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("other"), "tasks"));
-                HeldContent photo = server.attachments().add(new ByteArrayInputStream(new byte[] {1, 2, 3}))) {
+                HeldBlob photo = server.attachments().add(new ByteArrayInputStream(new byte[] {1, 2, 3}))) {
             ask(key(one), "now");
             Value.Struct answer = answer(key(one), "now");
             read(answer);

@@ -3,7 +3,7 @@ package io.ibid.transfer.client;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public interface DatabaseClient {
      * @return the blob, which the caller closes or withdraws; null over HTTP, where an upload cannot be withdrawn
      */
     @Nullable
-    HeldContent addAttachment(InputStream content);
+    HeldBlob addAttachment(InputStream content);
 
     /** Returns why the database would reject an attachment of this length, or null if it would accept it. */
     default @Nullable String attachmentRejection(long length) {

@@ -3,7 +3,7 @@ package io.ibid.transfer.client;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ public class LocalDatabaseClient implements DatabaseClient {
 
     @Override
     public @Nullable Content openAttachment(AttachmentId id) {
-        try (HeldContent held = database.attachments().find(id).orElse(null)) {
+        try (HeldBlob held = database.attachments().find(id).orElse(null)) {
             return held == null ? null : new Content(held.length(), held.open());
         }
     }
@@ -36,7 +36,7 @@ public class LocalDatabaseClient implements DatabaseClient {
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content) {
+    public HeldBlob addAttachment(InputStream content) {
         return database.attachments().add(content);
     }
 }

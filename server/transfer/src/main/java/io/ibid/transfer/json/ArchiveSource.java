@@ -1,6 +1,6 @@
 package io.ibid.transfer.json;
 
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -198,7 +198,7 @@ public final class ArchiveSource implements EntrySource {
     /** An attachment's blob, read from the lines that follow the attachment's line. */
     private final class Chunks extends InputStream {
         private final JsonTokens tokens;
-        private final ContentDigest digest = new ContentDigest();
+        private final BlobDigest digest = new BlobDigest();
         private ByteBuffer chunk = ByteBuffer.allocate(0);
         private long unread;
 

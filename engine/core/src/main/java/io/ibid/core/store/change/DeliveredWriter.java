@@ -16,7 +16,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DeliveredKeys;
@@ -46,7 +46,7 @@ final class DeliveredWriter {
 
     DeliveredWriter(Image base, Batch batch, long commit, Change change) {
         if (change instanceof Change.Local) {
-            UndeliveredContents.removedBy(change.sidePuts())
+            UndeliveredBlobTable.removedBy(change.sidePuts())
                     .forEach(token -> givenUp.computeIfAbsent(token.document(), first -> new ArrayList<>())
                             .add(token.id()));
         }

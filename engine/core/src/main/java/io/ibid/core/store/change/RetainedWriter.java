@@ -7,7 +7,7 @@ import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Copy;
 import io.ibid.core.store.image.RetainedDocuments.Size;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
@@ -71,7 +71,7 @@ final class RetainedWriter {
         Set<AttachmentId> known = RetainedDocuments.references(before.copies(key));
         known.addAll(References.of(base.record(key)));
         Record changed = before.copies(key).isEmpty() ? base.record(key) : null;
-        new UndeliveredContents(base).write(batch, commit, known, changed, now, true);
+        new UndeliveredBlobTable(base).write(batch, commit, known, changed, now, true);
     }
 
     /** Drops the copies of these users, and returns them. */

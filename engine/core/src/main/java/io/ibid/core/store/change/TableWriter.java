@@ -15,7 +15,7 @@ import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
@@ -131,7 +131,7 @@ final class TableWriter {
         indexes.write(key.collection(), id, before, pending);
         feeds.write(collection, key, before, pending);
         references(collection, key, before, after.mayHaveTokens() ? pending : null);
-        new UndeliveredContents(base)
+        new UndeliveredBlobTable(base)
                 .write(batch, stub == null ? 0 : commit, References.of(before), before, pending, after.mayHaveTokens());
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());

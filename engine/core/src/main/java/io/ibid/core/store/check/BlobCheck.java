@@ -4,7 +4,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -43,7 +43,7 @@ final class BlobCheck {
             case Keys.BLOB_HEAD -> BlobTable.Head.decode(in);
             case Keys.UNCONFIRMED -> ReferenceTrust.referenceOf(key);
             case Keys.UNDELIVERED_BY_CONTENT, Keys.UNDELIVERED_BY_DOCUMENT, Keys.UNDELIVERED_BY_COMMIT ->
-                UndeliveredContents.Entry.read(in);
+                UndeliveredBlobTable.Entry.read(in);
             case Keys.UNDELIVERED_AUDIT -> in.expectEnd();
             case Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT, Keys.UPLOAD ->
                 check.expect(

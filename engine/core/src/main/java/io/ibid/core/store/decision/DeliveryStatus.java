@@ -1,6 +1,6 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
@@ -104,7 +104,7 @@ public interface DeliveryStatus {
      * Whether a blob's token belongs to the undelivered changes of its document. A token that was relayed, or delivered
      * before them, does not.
      */
-    default boolean awaitsToken(Record record, UndeliveredContents.Entry content) {
+    default boolean awaitsToken(Record record, UndeliveredBlobTable.Entry content) {
         return content.commit() == 0 ? !content.author().isEmpty() : !isSettled(record, content.commit());
     }
 

@@ -13,7 +13,7 @@ import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Suspension;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -108,7 +108,7 @@ final class Retainer {
     }
 
     /** Whether no remote peer can need the blob once a change of this store has dropped its token. */
-    private boolean endsWithToken(UndeliveredContents.Entry content) {
+    private boolean endsWithToken(UndeliveredBlobTable.Entry content) {
         DeliveryStatus delivery = retention.delivery();
         return !delivery.isExpected(content.document().collection()) || !delivery.mayHaveLeft(content.commit());
     }
@@ -120,7 +120,7 @@ final class Retainer {
     List<SidePut> droppedContents(Pending pending) {
         Record after = pending.isChanged() ? pending.record(image) : earlierCopy(pending);
         Set<AttachmentId> before = References.of(pending.base);
-        return new UndeliveredContents(image)
+        return new UndeliveredBlobTable(image)
                 .of(pending.key).stream()
                         .filter(entry -> before.contains(entry.id())
                                 && entry.version().isDroppedBy(after, entry.id())
@@ -179,7 +179,7 @@ final class Retainer {
     }
 
     /** Returns a filter for the blobs whose tokens belong to a user's undelivered changes of the document. */
-    Predicate<UndeliveredContents.Entry> addedByChanges(Pending pending, int user) {
+    Predicate<UndeliveredBlobTable.Entry> addedByChanges(Pending pending, int user) {
         if (user == presentUser()) {
             Record newest = newest(pending);
             return content -> newest != null && retention.delivery().awaitsToken(newest, content);
@@ -222,7 +222,7 @@ final class Retainer {
      *
      * @param userId null for the present user
      */
-    boolean isOf(@Nullable String userId, UndeliveredContents.Entry content) {
+    boolean isOf(@Nullable String userId, UndeliveredBlobTable.Entry content) {
         int user = user(userId);
         if (!content.author().isEmpty()) {
             return userId == null ? user(content.author()) == user : userId.equals(content.author());
@@ -236,14 +236,14 @@ final class Retainer {
      * Returns the removals of the document's undelivered blobs that match, except those that another user's version
      * refers to.
      */
-    List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredContents.Entry> isMeant) {
+    List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredBlobTable.Entry> isMeant) {
         Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
                 .filter(copy -> copy.user() != user && !givenUp.contains(new GivenUp(key, copy.user())))
                 .toList());
         if (user != presentUser()) {
             ofOthers.addAll(References.of(image.record(key)));
         }
-        return new UndeliveredContents(image)
+        return new UndeliveredBlobTable(image)
                 .of(key).stream()
                         .filter(entry -> isMeant.test(entry) && !ofOthers.contains(entry.id()))
                         .flatMap(entry -> entry.removals().stream())

@@ -32,7 +32,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.Suspension;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
@@ -364,7 +364,7 @@ public final class Transaction implements Target {
     }
 
     private boolean giveUpContents(
-            DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
+            DocumentKey key, @Nullable String userId, Predicate<UndeliveredBlobTable.Entry> isMeant) {
         return sidePuts.addAll(retainer.contentRemovals(
                 key, retainer.user(userId), isMeant.and(content -> retainer.isOf(userId, content))));
     }
@@ -553,7 +553,7 @@ public final class Transaction implements Target {
     public Change seal() {
         Iterable<Change.DocumentChange> documents = sealDocuments();
         if (!documents.iterator().hasNext()
-                && UndeliveredContents.removedBy(sidePuts).isEmpty()
+                && UndeliveredBlobTable.removedBy(sidePuts).isEmpty()
                 && sidePuts.stream().noneMatch(LossTable::isWrittenBy)) {
             return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
         }
@@ -583,9 +583,9 @@ public final class Transaction implements Target {
 
     /** Keeps a discarded blob undelivered if the transaction has written its token again. */
     private void keepRewrittenContents() {
-        for (ReferenceTrust.Reference token : UndeliveredContents.removedBy(sidePuts)) {
+        for (ReferenceTrust.Reference token : UndeliveredBlobTable.removedBy(sidePuts)) {
             Pending pending = pendings.get(token.document());
-            UndeliveredContents.Entry entry = new UndeliveredContents(image).get(token.id(), token.document());
+            UndeliveredBlobTable.Entry entry = new UndeliveredBlobTable(image).get(token.id(), token.document());
             if (pending != null
                     && entry != null
                     && pending.isChanged()

@@ -134,7 +134,7 @@ public final class BlobTable {
     }
 
     /** Erases the bytes of removed small blobs from the storage's files. */
-    public void eraseRemovedContents() {
+    public void eraseRemovedBlobs() {
         storage.erase(List.of(Keys.attachments(Keys.BLOB_CONTENT)));
     }
 

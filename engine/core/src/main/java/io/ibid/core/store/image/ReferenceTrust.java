@@ -147,7 +147,7 @@ public final class ReferenceTrust {
 
     /** An undelivered token outlives the eviction of its document, and so does its state. */
     private static boolean isUndelivered(Image base, AttachmentId id, DocumentKey document) {
-        return new UndeliveredContents(base).get(id, document) != null;
+        return new UndeliveredBlobTable(base).get(id, document) != null;
     }
 
     /** Keeps the marks of an evicted document for its retained copy. */

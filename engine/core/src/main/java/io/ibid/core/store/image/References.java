@@ -144,7 +144,7 @@ public final class References {
         if (delivered != null) {
             return delivered;
         }
-        UndeliveredContents.Entry undelivered = new UndeliveredContents(image)
+        UndeliveredBlobTable.Entry undelivered = new UndeliveredBlobTable(image)
                 .first(
                         id,
                         entry -> collections.test(entry.document().collection()) && documents.test(entry.document()));

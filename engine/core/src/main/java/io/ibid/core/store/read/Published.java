@@ -14,7 +14,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
-import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -211,7 +211,7 @@ public final class Published implements AutoCloseable {
     /** Whether this document has a token of this blob. */
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)
-                || new UndeliveredContents(image()).get(id, key) != null
+                || new UndeliveredBlobTable(image()).get(id, key) != null
                 || RetainedDocuments.references(retained().copies(key)).contains(id);
     }
 

@@ -32,7 +32,7 @@ final class Leaves {
     private boolean isTyped;
     private boolean isHidden;
 
-    Leaves(Document document) {
+    public Leaves(Document document) {
         this.slots = document.slots();
         this.reading = document.reading();
     }

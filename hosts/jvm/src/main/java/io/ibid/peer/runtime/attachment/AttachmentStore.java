@@ -1,9 +1,9 @@
 package io.ibid.peer.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.DiagnosticArchives;
-import io.ibid.core.attachment.Erasure;
-import io.ibid.core.attachment.UnreferencedContents;
+import io.ibid.core.attachment.store.DiagnosticArchives;
+import io.ibid.core.attachment.store.Erasure;
+import io.ibid.core.attachment.store.UnreferencedBlobs;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
@@ -81,7 +81,7 @@ public final class AttachmentStore {
      * @throws IbidException {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied},
      *     naming the file, and as {@link #add(InputStream)}
      */
-    public HeldContent add(Path file) {
+    public HeldBlob add(Path file) {
         if (Files.isDirectory(file)) {
             throw notFound(file, "is a directory", null);
         }
@@ -119,7 +119,7 @@ public final class AttachmentStore {
      * @throws IbidException {@code store/failed-to-create-attachment} when the stream or the disk fails, and nothing is
      *     left behind then; {@code query/execution} in the callback of a transaction that may write
      */
-    public HeldContent add(InputStream in) {
+    public HeldBlob add(InputStream in) {
         refuseNesting.run();
         calls.enter(closed);
         try (BlobUpload upload = driver.upload()) {
@@ -144,8 +144,8 @@ public final class AttachmentStore {
      * As {@link #add(InputStream)}, for a client with these permissions. Its tokens for the content then give readers
      * access.
      */
-    public HeldContent add(InputStream in, Permissions uploader) {
-        HeldContent content = add(in);
+    public HeldBlob add(InputStream in, Permissions uploader) {
+        HeldBlob content = add(in);
         try {
             if (!uploader.readsEverything()) {
                 recordUpload(content.id(), uploader);
@@ -202,7 +202,7 @@ public final class AttachmentStore {
     }
 
     /** The content, if all of it is here. */
-    public Optional<HeldContent> find(AttachmentId id) {
+    public Optional<HeldBlob> find(AttachmentId id) {
         calls.enter(closed);
         try {
             return this.<Optional<PinnedBlob>>await(done -> done.complete(Optional.ofNullable(driver.find(id))))
@@ -213,10 +213,10 @@ public final class AttachmentStore {
     }
 
     /** The content, if all of it is here and a client with these permissions may read it. */
-    public Optional<HeldContent> find(AttachmentId id, Permissions reader) {
+    public Optional<HeldBlob> find(AttachmentId id, Permissions reader) {
         calls.enter(closed);
         try (Published now = database.published()) {
-            Optional<HeldContent> found = ReferenceTrust.mayRead(now.image(), reader, id) ? find(id) : Optional.empty();
+            Optional<HeldBlob> found = ReferenceTrust.mayRead(now.image(), reader, id) ? find(id) : Optional.empty();
             boolean isAllowed = false;
             try {
                 isAllowed = found.isPresent() && !isWithheld(now.image(), found.get(), reader);
@@ -224,7 +224,7 @@ public final class AttachmentStore {
             } finally {
                 if (!isAllowed) {
                     found.ifPresent(
-                            HeldContent::close); // also if the object store has failed, since a pin blocks an erasure
+                            HeldBlob::close); // also if the object store has failed, since a pin blocks an erasure
                 }
             }
         } finally {
@@ -233,7 +233,7 @@ public final class AttachmentStore {
     }
 
     /** Whether the content belongs to diagnostics that the reader may not have. See {@link DiagnosticArchives}. */
-    private static boolean isWithheld(Image image, HeldContent content, Permissions reader) {
+    private static boolean isWithheld(Image image, HeldBlob content, Permissions reader) {
         Predicate<String> isAllowed =
                 collection -> AccessRules.ofCollection(collection).isMetBy(reader);
         return References.first(image, content.id(), isAllowed.negate(), document -> true) != null
@@ -241,8 +241,8 @@ public final class AttachmentStore {
                         || References.first(image, content.id(), isAllowed, document -> true) == null);
     }
 
-    /** See {@link UnreferencedContents#list}. */
-    public List<UnreferencedContents.Listed> unreferenced(@Nullable AttachmentId after, int max) {
+    /** See {@link UnreferencedBlobs#list}. */
+    public List<UnreferencedBlobs.Listed> unreferenced(@Nullable AttachmentId after, int max) {
         calls.enter(closed);
         try {
             return database.attachments().unreferenced().list(after, max);
@@ -256,7 +256,7 @@ public final class AttachmentStore {
         return erase(done -> database.attachments().unreferenced().erase(id, done::complete));
     }
 
-    /** See {@link UnreferencedContents#eraseAll}. */
+    /** See {@link UnreferencedBlobs#eraseAll}. */
     public Erasure eraseUnreferenced() {
         return erase(done -> database.attachments().unreferenced().eraseAll(done::complete));
     }
@@ -287,8 +287,8 @@ public final class AttachmentStore {
     }
 
     /** Wraps a pin in a handle, which takes over closing it. */
-    public HeldContent hold(PinnedBlob blob) {
-        return new HeldContent(blob, this);
+    public HeldBlob hold(PinnedBlob blob) {
+        return new HeldBlob(blob, this);
     }
 
     void checkOpen() {

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -183,7 +183,7 @@ public final class BackupWriter {
      * check.
      */
     private void copyContent(Blobs blobs, AttachmentId id, long length, OutputStream data) throws IOException {
-        ContentDigest digest = new ContentDigest();
+        BlobDigest digest = new BlobDigest();
         try (Blobs.Reading file = blobs.open(id.toString())) {
             if (file == null) {
                 throw damaged(id, "missing");

@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.attachment.ContentCheck;
+import io.ibid.core.attachment.store.BlobCheck;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -48,7 +48,7 @@ public final class Inspection {
             }
             try (Snapshot snapshot = directory.durable().snapshot()) {
                 findings.addAll(Check.run(snapshot));
-                findings.addAll(ContentCheck.run(new BlobTable(directory.durable()), directory.blobs()));
+                findings.addAll(BlobCheck.run(new BlobTable(directory.durable()), directory.blobs()));
                 for (Path file : new SideFiles(directory.path(), directory.cipher()).damaged()) {
                     findings.add(new Finding("files", file.toString(), "it is damaged or was altered"));
                 }

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ibid.core.attachment.DiagnosticArchives;
+import io.ibid.core.attachment.store.DiagnosticArchives;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

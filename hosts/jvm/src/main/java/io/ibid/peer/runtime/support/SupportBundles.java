@@ -13,7 +13,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.support.BundleTable.Entry;
@@ -98,7 +98,7 @@ public final class SupportBundles implements SystemCollection {
         List<Entry> earlier = table.entries();
         checkRate(earlier, now, parameters.get(SUPPORT_BUNDLE_REQUEST_RATE));
 
-        try (HeldContent archive = attachments.add(new ByteArrayInputStream(contents.archive(now, checkDeadline)))) {
+        try (HeldBlob archive = attachments.add(new ByteArrayInputStream(contents.archive(now, checkDeadline)))) {
             checkDeadline.run();
             long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
             Entry entry = new Entry(number, now, AttachmentToken.of(archive.id(), archive.length(), metadata));

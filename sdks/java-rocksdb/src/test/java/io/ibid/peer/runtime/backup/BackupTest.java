@@ -15,7 +15,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -70,13 +70,13 @@ class BackupTest {
     }
 
     private static AttachmentId attach(OpenDatabase database, int length) {
-        try (HeldContent held = database.attachments().add(new ByteArrayInputStream(content(length)))) {
+        try (HeldBlob held = database.attachments().add(new ByteArrayInputStream(content(length)))) {
             return held.id();
         }
     }
 
     private static void assertHasContent(OpenDatabase database, AttachmentId id, int length) {
-        try (HeldContent held = database.attachments().find(id).orElseThrow()) {
+        try (HeldBlob held = database.attachments().find(id).orElseThrow()) {
             assertThat(Arrays.equals(held.read(0, length + 1), content(length))).isTrue();
         }
     }

@@ -7,7 +7,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
@@ -69,7 +69,7 @@ final class Till implements AutoCloseable {
     void photograph(int bytes) {
         byte[] content = new byte[bytes];
         new Random(bytes).nextBytes(content);
-        try (HeldContent held = device.attachments().add(new ByteArrayInputStream(content))) {
+        try (HeldBlob held = device.attachments().add(new ByteArrayInputStream(content))) {
             photos.add(held.id());
             run("INSERT INTO COLLECTION photos (image ATTACHMENT) DOCUMENTS ({'_id': " + bytes + ", 'image': {'id': '"
                     + held.id() + "', 'len': " + bytes + ", 'metadata': {}}})");

@@ -1,0 +1,137 @@
+package io.ibid.core.database;
+
+import io.ibid.core.attachment.delivery.Destinations;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.Connection;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.Absences;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.Suspension;
+import io.ibid.core.store.image.UndeliveredBlobTable;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.SyncEngine;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Tells attachments what sync and presence know about the delivery of documents. Loop only. */
+final class BlobDestinations implements Destinations {
+    private final boolean isServer;
+    private final SyncEngine sync;
+    private final Supplier<PresenceGraph> presence;
+    private @Nullable PresenceGraph searched;
+    private SortedMap<PeerKey, Integer> relays = new TreeMap<>();
+
+    BlobDestinations(boolean isServer, SyncEngine sync, Supplier<PresenceGraph> presence) {
+        this.isServer = isServer;
+        this.sync = sync;
+        this.presence = presence;
+    }
+
+    @Override
+    public boolean isServer() {
+        return isServer;
+    }
+
+    @Override
+    public boolean isExpected(String collection) {
+        return sync.deliveries().isExpected(collection);
+    }
+
+    @Override
+    public boolean endsAtPeer(String collection) {
+        return sync.deliveries().endsAt(false, collection);
+    }
+
+    @Override
+    public boolean isTokenDelivered(Published now, UndeliveredBlobTable.Entry entry) {
+        DocumentKey key = entry.document();
+        Record record = now.record(key);
+        return now.retained().copies(key).stream().noneMatch(copy -> mayHaveAddedToken(now, copy, entry))
+                && (record == null
+                        || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
+    }
+
+    /**
+     * Whether the copy's undelivered changes may include the token. It may also carry one that an earlier, delivered
+     * change has added.
+     */
+    private boolean mayHaveAddedToken(Published now, RetainedDocuments.Copy copy, UndeliveredBlobTable.Entry entry) {
+        if (!References.of(copy.record()).contains(entry.id())) {
+            return false;
+        }
+        if (entry.commit() == 0) {
+            return true;
+        }
+        Suspension suspension = now.retained().suspension(copy.user(), entry.document());
+        long deliveredUpTo = suspension == null ? sync.deliveries().settledUpTo(entry.document()) : suspension.after();
+        return entry.commit() > deliveredUpTo
+                && !Absences.of(now.image(), copy.user()).contains(entry.commit());
+    }
+
+    @Override
+    public boolean isDropDelivered(Published now, UndeliveredBlobTable.Entry entry) {
+        Record record = now.record(entry.document());
+        return record != null
+                && entry.version().isDroppedBy(record, entry.id())
+                && !new OwnChanges(now, sync.deliveries()).isUndelivered(record);
+    }
+
+    @Override
+    public boolean mayRead(Published now, DocumentKey document) {
+        LoginTable.User last = sync.access().login().equals(Login.NONE) ? LoginTable.present(now.image()) : null;
+        return last == null
+                ? sync.access().mayReceive(document)
+                : Permissions.parse(last.permissions()).mayRead(document.collection(), document.id());
+    }
+
+    @Override
+    public boolean mayWrite(DocumentKey document) {
+        return sync.access().login().grant().permissions().mayWrite(document.collection(), document.id());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // presence makes a new graph for each change
+    public SortedMap<PeerKey, Integer> relaysToServer() {
+        PresenceGraph graph = presence.get();
+        if (graph != searched) {
+            searched = graph;
+            relays = search(graph);
+        }
+        return relays;
+    }
+
+    /**
+     * A breadth-first search from the peers that have a server. No path leads through this peer, which is no member.
+     */
+    private static SortedMap<PeerKey, Integer> search(PresenceGraph graph) {
+        SortedMap<PeerKey, Integer> found = new TreeMap<>();
+        Queue<PresenceGraph.Member> frontier = new ArrayDeque<>();
+        for (PresenceGraph.Member member : graph.others()) {
+            if (member.hasServer()) {
+                found.put(member.key(), 0);
+                frontier.add(member);
+            }
+        }
+        for (PresenceGraph.Member member = frontier.poll(); member != null; member = frontier.poll()) {
+            int further = found.getOrDefault(member.key(), 0) + 1;
+            for (Connection connection : member.connections()) {
+                PresenceGraph.Member next = graph.member(connection.peer());
+                if (next != null && found.putIfAbsent(next.key(), further) == null) {
+                    frontier.add(next);
+                }
+            }
+        }
+        return found;
+    }
+}

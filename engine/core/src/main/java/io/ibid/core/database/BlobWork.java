@@ -1,0 +1,132 @@
+package io.ibid.core.database;
+
+import io.ibid.core.attachment.Attachments;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.UndeliveredSource;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.UndeliveredBlobTable;
+import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The undelivered contents of attachments, as the status and the waits see them. A server's synced commit stops before
+ * the commit that added such a token. It does not stop for a server of an earlier release, which may never report that
+ * it has a content. Thread-safe.
+ */
+final class BlobWork implements UndeliveredSource {
+    private final SyncEngine sync;
+    private final Attachments attachments;
+    private final BlobTable table;
+
+    BlobWork(SyncEngine sync, Attachments attachments, BlobTable table) {
+        this.sync = sync;
+        this.attachments = attachments;
+        this.table = table;
+    }
+
+    @Override
+    public List<Undelivered> list(Published now) {
+        UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
+        List<Undelivered> work = new ArrayList<>();
+        for (String collection : entries.collections()) {
+            if (sync.deliveries().isExpected(collection)
+                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry))) != null) {
+                break;
+            }
+        }
+        return work;
+    }
+
+    private static boolean isFull(List<Undelivered> work, Undelivered next) {
+        work.add(next);
+        return ChannelThreshold.ATTACHMENT_LISTED_ROWS.isReachedBy(work.size());
+    }
+
+    private Undelivered describe(Published now, Entry entry) {
+        BlobTable.Head head = table.head(entry.id());
+        return new Undelivered(
+                Undelivered.Kind.CONTENT,
+                entry.document(),
+                entry.id(),
+                !References.of(now.record(entry.document())).contains(entry.id()),
+                reason(now, entry),
+                entry.author().isEmpty() ? null : entry.author(),
+                head == null ? 0 : head.length());
+    }
+
+    /** A content whose token is undelivered too waits for the reason for which its document does. */
+    private String reason(Published now, Entry entry) {
+        if (isInCopyOfOtherUser(now, entry)) {
+            return Undelivered.OTHER_USER;
+        }
+        if (isDamaged(entry)) {
+            return Undelivered.CONTENT_DAMAGED;
+        }
+        if (attachments.tooLargeForServer().contains(entry.id())) {
+            return Undelivered.CONTENT_TOO_BIG;
+        }
+        Record record = now.recordOrRetained(entry.document());
+        String refusal = record != null && sync.deliveries().awaitsToken(record, entry)
+                ? sync.deliveries().refusal(record)
+                : null;
+        return Objects.requireNonNullElse(refusal, Undelivered.WAITING);
+    }
+
+    private boolean isDamaged(Entry entry) {
+        return attachments.damaged().contains(entry.id());
+    }
+
+    private static boolean isInCopyOfOtherUser(Published now, Entry entry) {
+        RetainedDocuments retained = now.retained();
+        return retained.copies(entry.document()).stream()
+                .anyMatch(copy -> copy.user() != retained.presentUser()
+                        && References.of(copy.record()).contains(entry.id()));
+    }
+
+    /** Damaged contents, and those of earlier users, hold back only their own commits. */
+    @Override
+    public long syncedUpTo(Published now, boolean isServer) {
+        UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
+        long synced = Long.MAX_VALUE;
+        for (String collection : isServer ? awaitedCollections(entries) : List.<String>of()) {
+            long since = LoginTable.presentSince(now.image());
+            LoginTable.User user = LoginTable.present(now.image());
+            Entry oldest = entries.oldest(
+                    collection,
+                    1,
+                    entry -> !isDamaged(entry)
+                            && (entry.commit() > since
+                                    || (user != null && user.id().equals(entry.author()))));
+            synced = oldest == null ? synced : Math.min(synced, oldest.commit() - 1);
+        }
+        return synced;
+    }
+
+    @Override
+    public boolean holdsBack(Published now, long commit) {
+        UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
+        return commit > 0
+                && awaitedCollections(entries).stream()
+                        .map(collection -> entries.oldest(collection, commit, any -> true))
+                        .anyMatch(entry -> entry != null && entry.commit() == commit);
+    }
+
+    private List<String> awaitedCollections(UndeliveredBlobTable entries) {
+        if (attachments.hasMetServerWithoutReceipts()) {
+            return List.of();
+        }
+        return entries.collections().stream()
+                .filter(collection -> sync.deliveries().isExpected(collection)
+                        && sync.deliveries().endsAt(true, collection))
+                .toList();
+    }
+}
