@@ -5,7 +5,7 @@ import { createStore } from './store.js';
 /** The key that requests present; null when nobody is signed in. */
 export const apiKey = createStore(null);
 
-/** False from a request that did not reach the server until one that did. */
+/** Becomes false when a request fails to reach the server, and true when one reaches it again. */
 export const isConnected = createStore(true);
 
 /** The latest error with which the server rejected the key. That also happens to a valid key whose role is too low. */
@@ -78,7 +78,10 @@ async function errorOf(response) {
 /** A browser resends a request by itself when a reused connection breaks. This header makes the server reject the second copy. */
 const newRequestId = () => ({ 'X-Ibid-Request-Id': crypto.getRandomValues(new BigUint64Array(2)).join('-') });
 
-/** A request that a rate limit has refused has had no effect. It is sent again if the server asks for only a short wait. */
+/**
+ * Fetches a path, and retries if a rate limit rejects the request with a short Retry-After. A rejected request has had
+ * no effect.
+ */
 async function fetchWithinLimit(path, options, retries = LIMIT_RETRIES) {
   const response = await overNetwork(fetch(path, options));
   const waitSeconds = Number(response.headers.get('Retry-After') ?? Infinity);

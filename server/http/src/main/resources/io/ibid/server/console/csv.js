@@ -1,10 +1,17 @@
-// Writes rows as CSV, in which a text stays a text when a spreadsheet opens the file. `ibid export` guards against formulas in the same way.
+// Writes rows as CSV, such that a string stays a string when a spreadsheet opens the file. `ibid export` guards against
+// formulas in the same way.
 import { stringify } from './json.js';
 
-/** A spreadsheet runs such a text as a formula, also in quotes; East Asian ones also with the full-width signs. */
+/**
+ * Matches the strings that a spreadsheet runs as formulas, even in quotes. East Asian spreadsheets also accept the
+ * full-width signs.
+ */
 const FORMULA = /^'*(?:[\t\r]|\s*[=+\-@＝＋－＠])/;
 
-/** A reader would split, trim or drop such a text, or take it for a number or a boolean, unless it stands in quotes. */
+/**
+ * Matches the strings that need quotes, because a reader would split, trim or drop them, or parse them as a number or a
+ * boolean.
+ */
 const NEEDS_QUOTES = /[",;|\t\r\n]|^\s|\s$|^[\d.]|^(?:true|false)?$/i;
 
 const quoted = (text) => `"${text.replaceAll('"', '""')}"`;

@@ -31,13 +31,16 @@ export const formatBytes = (bytes) => formatIn(bytes, BYTE_UNITS);
 /** `0.25 ms`, `1.5 s` */
 export const formatDuration = (ms) => formatIn(ms, DURATION_UNITS);
 
-/** `2030-01-31 18:00:00` in local time, from milliseconds since 1970 or an ISO 8601 string. What is no time is returned as it is. */
+/**
+ * Formats milliseconds since 1970 or an ISO 8601 string in local time, as `2030-01-31 18:00:00`. Any other value is
+ * returned as a string.
+ */
 export function formatTime(time) {
   const date = new Date(typeof time === 'string' ? time : Number(time));
   return Number.isNaN(date.getTime()) ? String(time) : date.toLocaleString('sv-SE');
 }
 
-/** `5 minutes ago`, `in 3 days`; takes what `formatTime` takes. */
+/** Formats a time as `5 minutes ago` or `in 3 days`. Accepts the same values as `formatTime`. */
 export function formatAge(time) {
   const ms = (typeof time === 'string' ? Date.parse(time) : Number(time)) - Date.now();
   if (!Number.isFinite(ms)) return String(time);

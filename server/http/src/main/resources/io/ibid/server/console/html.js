@@ -7,5 +7,8 @@ export const html = htm.bind(h);
 /** Joins the class names that are not falsy. */
 export const classes = (...names) => names.filter(Boolean).join(' ');
 
-/** What a `style` element must carry to pass the Content-Security-Policy. CodeMirror takes it as `EditorView.cspNonce`. */
+/**
+ * The nonce that a `style` element needs to pass the Content-Security-Policy. CodeMirror takes it as
+ * `EditorView.cspNonce`.
+ */
 export const cspNonce = document.querySelector('script[nonce]').nonce;

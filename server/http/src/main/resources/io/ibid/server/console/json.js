@@ -52,7 +52,10 @@ export function typeOf(value) {
   return typeof value === 'bigint' || value instanceof Float ? 'number' : typeof value;
 }
 
-/** The field of an object. Unlike `object[name]`, it finds nothing for `constructor` or `__proto__` unless the document has it. */
+/**
+ * Returns an object's own field. Unlike `object[name]`, it finds nothing for `constructor` or `__proto__` unless the
+ * document has that field.
+ */
 export const fieldOf = (object, name) => (Object.hasOwn(object, name) ? object[name] : undefined);
 
 /** Deep equality, in which the order of an object's fields does not count, and 1 differs from 1.0. */

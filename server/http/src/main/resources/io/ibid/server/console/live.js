@@ -1,4 +1,5 @@
-// Keeps results current: live queries over an event stream, and anything else by polling. Both rest while the page is hidden.
+// Keeps results current: live queries over an event stream, and anything else by polling. Both pause while the page is
+// hidden.
 import { events, execute, send } from './api.js';
 
 /** A browser opens six connections to a host for all its tabs together. Streams may hold four, so that other requests never wait. */
@@ -47,8 +48,8 @@ function repeat(task, intervalMs) {
 }
 
 /**
- * Calls `load(signal)` now and then every `intervalMs`, also after an error. It ends when access is denied, since each refusal enters the audit log.
- * Returns the function that stops it.
+ * Calls `load(signal)` at once and then every `intervalMs`, also after an error. Polling ends when access is denied,
+ * since each denial enters the audit log. Returns the function that stops it.
  *
  * @param {{onResult: function(*), onError: function(Error)}} listener
  */
@@ -76,7 +77,8 @@ export function observe(statement, args, { onResult, onError }) {
   async function stream(signal) {
     const response = await send('api/v5/store/observe', { body: { statement, args }, signal, isRead: true });
     for await (const envelope of events(response)) {
-      // An error ends the stream. If it lasts, the next request fails with it and with a status that tells its kind.
+      // An error ends the stream. If the error persists, the next request fails with it, and with a status that shows
+      // its kind.
       if (!signal.aborted && !envelope.error.code) onResult(envelope);
     }
   }

@@ -23,7 +23,10 @@ addEventListener('hashchange', () => route.set(currentRoute()));
 /** @returns {Route} */
 export const useRoute = () => useStore(route);
 
-/** The link to a view, such as `href(['data', 'cars'], {sort: 'color'})`. Parameters that are null, undefined or empty are left out. */
+/**
+ * Returns the link to a view, such as `href(['data', 'cars'], {sort: 'color'})`. Parameters that are null, undefined or
+ * empty are left out.
+ */
 export function href(segments, params = {}) {
   const query = String(new URLSearchParams(Object.entries(params).filter(([, value]) => (value ?? '') !== '')));
   return `#/${segments.map(encodeURIComponent).join('/')}${query && '?'}${query}`;

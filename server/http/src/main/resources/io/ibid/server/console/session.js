@@ -1,4 +1,5 @@
-// Who is signed in. The key is kept in the browser's storage under the page's path, because one origin may serve several databases and servers.
+// The sign-in state. The key is kept in the browser's storage under the page's path, because one origin may serve
+// several databases and servers.
 import { apiKey, keyRejection, request } from './api.js';
 import { navigate } from './router.js';
 import { createStore } from './store.js';
@@ -45,7 +46,7 @@ export async function signIn(key, storage) {
   session.set({ phase: 'signedIn', identity: signedIn });
 }
 
-/** Forgets the key for the pages at the paths that `isAffected` accepts. */
+/** Removes the stored key for the pages at the paths that `isAffected` accepts. */
 function forgetKey(isAffected, error) {
   for (const storage of [sessionStorage, localStorage]) {
     for (const [name, key] of Object.entries(storage)) {
@@ -56,7 +57,7 @@ function forgetKey(isAffected, error) {
   session.set({ phase: 'signedOut', error });
 }
 
-/** Also signs out of the other databases that were opened with this key. */
+/** Signs out, also of the other databases that were opened with this key. */
 export const signOut = () => forgetKey((name) => name.startsWith(STORAGE_PREFIX));
 
 const dropRejectedKey = (error) => forgetKey((name) => name === storageName(location), error);
@@ -96,7 +97,8 @@ export function openDatabase(id, link = '#/') {
   location.assign(url + link);
 }
 
-// A key that has expired and a role that is too low get the same status, so a route that every role may call tells them apart.
+// An expired key and an insufficient role get the same status, so a request to a route that every role may call
+// distinguishes them.
 let recheck = null;
 keyRejection.subscribe(() => {
   if (session.get().phase !== 'signedIn') return;

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-/** A value that lives outside the components, and tells its subscribers when it changes. */
+/** Creates a value that lives outside the components, and notifies its subscribers when it changes. */
 export function createStore(value) {
   const listeners = new Set();
   return {
@@ -18,7 +18,7 @@ export function createStore(value) {
   };
 }
 
-/** The store's current value. The component renders again when it changes. */
+/** Returns the store's current value, and renders the component again when the value changes. */
 export function useStore(store) {
   const [, setSeen] = useState(store.get);
   useLayoutEffect(() => {

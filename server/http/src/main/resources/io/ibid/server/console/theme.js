@@ -26,7 +26,10 @@ export function toggleTheme() {
   applyTheme();
 }
 
-/** The colour of a token such as `--accent` in the current theme, for a canvas. It forces a style calculation, so call it once per theme. */
+/**
+ * Returns the colour of a token such as `--accent` in the current theme, for a canvas. It forces a style calculation,
+ * so call it once per theme.
+ */
 export function color(token) {
   const probe = document.body.appendChild(document.createElement('span'));
   probe.style.color = `var(${token})`;

@@ -15,7 +15,10 @@ const Outcome = ({ entry }) => html`<${Badge} tone=${TONES[entry.outcome]} dot>$
 
 const summaryOf = (details) => details.error ?? details.statement ?? details.name ?? details.filter ?? details.id ?? Object.values(details).join(' ');
 
-/** The page that ends before the entry with this id, the newest first. It asks for one more entry, to learn whether an older page exists. */
+/**
+ * Loads the page of entries before the given id, newest first. It requests one extra entry, to learn whether an older
+ * page exists.
+ */
 async function loadPage(before, signal) {
   const query = new URLSearchParams({ limit: PAGE_SIZE + 1, ...(before && { before }) });
   const { items, unreachableServers } = await request(`api/v5/audit?${query}`, { signal });

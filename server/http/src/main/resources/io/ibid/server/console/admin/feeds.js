@@ -25,13 +25,13 @@ const STATES = {
   failing: { tone: 'danger', label: 'Failing' },
 };
 
-/** The request for a sink, without the fields that were left empty. */
+/** Returns the request for a sink, without the fields that were left empty. */
 function sinkRequest({ type, url, secret, topic, brokers }) {
   const fields = type === 'webhook' ? { url, secret } : { topic, brokers };
   return { type, ...Object.fromEntries(Object.entries(fields).filter(([, text]) => text)) };
 }
 
-/** With `current`, the sink that the feed has, a field that stays empty keeps its value. */
+/** The form of a sink. If `current`, the feed's present sink, is given, a field that is left empty keeps its value. */
 function SinkFields({ sink, current, onChange }) {
   const keeps = current?.type === sink.type;
   const field = (name, placeholder) => ({

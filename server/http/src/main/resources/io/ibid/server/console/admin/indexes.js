@@ -8,7 +8,7 @@ import { can } from '../session.js';
 import { Badge, Button, CodeBlock, Empty, FormDialog, Page, Select, TextField, toast } from '../ui/index.js';
 import { RemoveButton, ResourceTable } from './parts.js';
 
-/** How often the list is read again, for the progress of a build. */
+/** How often the list is reloaded, to show the progress of an index build. */
 const REFRESH_MS = 3000;
 
 const NEW_KEY = { path: '', direction: 'ASC' };

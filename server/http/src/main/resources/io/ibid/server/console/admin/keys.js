@@ -71,7 +71,7 @@ function Expiry({ apiKey }) {
   return apiKey.expiresAt === null ? 'never' : html`<${Age} time=${apiKey.expiresAt} />`;
 }
 
-/** The names of the keys that were created with a key, directly or not. */
+/** Returns the names of the keys that were created with the given key, directly or indirectly. */
 function descendants(name, keys) {
   return keys.filter(({ createdBy }) => createdBy === `key:${name}`).flatMap((key) => [key.name, ...descendants(key.name, keys)]);
 }

@@ -29,13 +29,18 @@ export function parseScrape(text, database, time) {
   return { time, values, buckets };
 }
 
-/** The statements per second, say, between two scrapes. Null if the counter has fallen, as after a restart. */
+/**
+ * Returns a counter's increase per second between two scrapes, or null if the counter has fallen, as after a restart.
+ */
 export function rate(name, earlier, later) {
   const increase = later.values[name] - earlier.values[name];
   return increase >= 0 ? increase / (later.time - earlier.time) : null;
 }
 
-/** The milliseconds within which this share of the statements between two scrapes ended, interpolated in its bucket. Null if there were none. */
+/**
+ * Returns a quantile of the statements' latency between two scrapes, in milliseconds, interpolated within its bucket.
+ * Returns null if no statement ran.
+ */
 export function latency(share, earlier, later) {
   const countUpTo = (bound) => later.buckets.get(bound) - (earlier.buckets.get(bound) ?? 0);
   const rank = share * countUpTo(Infinity);

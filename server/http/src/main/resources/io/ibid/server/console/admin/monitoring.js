@@ -60,8 +60,8 @@ const CHARTS = [
 ];
 
 /**
- * The latest scrape, and the points of the longest span. A point has a `time`, and for each chart the `values` of its series.
- * It outlives the page, so that a visit to another view only leaves a gap.
+ * The latest scrape, and the points of the longest span. A point has a `time`, and for each chart the `values` of its
+ * series. The history outlives the page, so a visit to another view only leaves a gap.
  */
 let history = { latest: null, points: [] };
 

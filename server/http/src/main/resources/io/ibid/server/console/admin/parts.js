@@ -1,4 +1,4 @@
-// What several pages of the administration share.
+// Components and helpers that several administration pages share.
 import { formatAge, formatTime } from '../format.js';
 import { html } from '../html.js';
 import { parse } from '../json.js';
@@ -14,7 +14,10 @@ export function Age({ time }) {
   return html`<time datetime=${time} title=${formatTime(time)}>${formatAge(time)}</time>`;
 }
 
-/** A row's button that asks before it removes something. It takes the options of `confirm`, and the toast `done`. */
+/**
+ * A row's button that removes something after a confirmation. It takes the options of `confirm`, and `done` as the
+ * toast's text.
+ */
 export function RemoveButton({ label, disabled, done, onConfirm, onRemoved, ...question }) {
   async function remove() {
     await onConfirm();

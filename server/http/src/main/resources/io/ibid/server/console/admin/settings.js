@@ -22,7 +22,7 @@ async function loadSettings(signal) {
   return settings.map((setting) => ({ ...setting, value: items[0][setting.name] }));
 }
 
-/** Backticks in the text enclose code. */
+/** A setting's description, in which backticks enclose code. */
 const Description = ({ text }) => html`<p class="muted admin-description">${text.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>`;
 
 function EditSetting({ setting, onChanged, onClose }) {

@@ -6,13 +6,13 @@ const ROW_PITCH = 1.15;
 const ROWS = 38;
 const SEAT_YS = [-3, -2.25, -0.4, 0.4, 2.25, 3];
 
-/** The rows that give way to doors. */
+/** The rows that have doors instead of seats. */
 const EXIT_ROWS = [12, 24];
 
 const rows = Array.from({ length: ROWS }, (_, row) => row).filter((row) => !EXIT_ROWS.includes(row));
 const SEATS = rows.flatMap((row) => SEAT_YS.map((y) => `M${FIRST_ROW_X + row * ROW_PITCH} ${y - 0.15}h.4v.3h-.4z`)).join('');
 
-/** Any seat of the row that is nearest to a position, such as `12C`. */
+/** Returns a random seat, such as `12C`, in the row that is nearest to a position. */
 export function seatNear({ x }) {
   const row = Math.min(ROWS, Math.max(1, Math.round((x - FIRST_ROW_X) / ROW_PITCH) + 1));
   return row + 'ABCDEF'[Math.floor(Math.random() * SEAT_YS.length)];

@@ -1,13 +1,13 @@
-// Turns the responses of GET /api/v5/demo/cabin into what the view draws. Only `ibid demo --radio` has these routes.
+// Converts the responses of GET /api/v5/demo/cabin into the view's model. Only `ibid demo --radio` has these routes.
 import { request } from '../api.js';
 import { stringify } from '../json.js';
 
 const PATH = 'api/v5/demo/cabin';
 
-/** Less than this between two responses is a keepalive or an acknowledgement. */
+/** Fewer bytes than this between two responses are only a keepalive or an acknowledgement. */
 const QUIET_BYTES = 80;
 
-/** As many as the response has for one tablet. */
+/** The most orders that the response has for one tablet. */
 const SHOWN_ORDERS = 100;
 
 const COLOURS = [1, 2, 3, 5].map((series) => `var(--series-${series})`);
@@ -19,7 +19,7 @@ const isInRange = (cabin, a, b) => Math.hypot(a.position.x - b.position.x, a.pos
 
 export const listNames = (attendants) => new Intl.ListFormat('en-GB').format(attendants.map(({ name }) => name));
 
-/** The groups within which the radios could pass an order on, the largest first. */
+/** Returns the groups of attendants whose radios can relay orders to each other, largest first. */
 export function groupsInRange(cabin) {
   let groups = [];
   for (const attendant of cabin.attendants) {
@@ -31,7 +31,10 @@ export function groupsInRange(cabin) {
 
 const toPosition = ({ x, y }) => ({ x: Number(x), y: Number(y) });
 
-/** The newest orders that any tablet has, each with its `versions`: one for each tablet, undefined where it is missing. */
+/**
+ * Returns the newest orders that any tablet has. Each has `versions`, with one entry per tablet, which is undefined if
+ * that tablet lacks the order.
+ */
 function allOrders(attendants) {
   const held = attendants.map(({ orders }) => new Map(orders.map((order) => [stringify(order._id), order])));
   const all = [...new Map(held.flatMap((orders) => [...orders]))].map(([key, order]) => ({ key, order, versions: held.map((orders) => orders.get(key)) }));

@@ -4,7 +4,7 @@ import { can } from '../session.js';
 import { Icon } from '../ui/index.js';
 import { Aircraft } from './aircraft.js';
 
-/** What the plan shows, and where an attendant may stand, in metres. */
+/** The area that the plan shows, and the area in which an attendant may stand, in metres. */
 const VIEW = { x: -3, y: -9, width: 67, height: 18 };
 const FLOOR = { front: 3, rear: 57, side: 2.5 };
 

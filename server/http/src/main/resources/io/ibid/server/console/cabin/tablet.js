@@ -7,7 +7,7 @@ import { act, listNames } from './model.js';
 
 const MENU = ['Coffee', 'Green tea', 'Water', 'Tomato juice', 'Pasta', 'Chicken', 'Pretzels', 'Ginger ale', 'Blanket'];
 
-/** Anybody may write any value into an order through DQL. */
+/** Returns a field of an order as a string. It may have any type, because DQL can write any value. */
 const textOf = (value = '') => (typeof value === 'string' ? value : stringify(value));
 
 function Order({ row: { order, isHere, isBehind }, attendant, crew }) {
@@ -30,7 +30,7 @@ function Order({ row: { order, isHere, isBehind }, attendant, crew }) {
   `;
 }
 
-/** What one peer has stored, and whom it reaches. The orders that only others have are drawn as gaps. */
+/** Shows one peer's orders, and the peers that it reaches. Orders that only other peers have are drawn as gaps. */
 export function Tablet({ attendant, crew }) {
   const { name, colour, position, hops, rows } = attendant;
   const behind = rows.filter((row) => row.isBehind).length;

@@ -1,5 +1,6 @@
-// Previews, downloads and uploads attachments. Anybody may have written one, so its content alone decides how it is shown: raster images,
-// sound and video get a fixed media type, and anything else, HTML and SVG included, is at most text.
+// Previews, downloads and uploads attachments. Attachments are untrusted, so only their bytes decide how they are
+// shown: raster images, sound and video get a fixed media type, and anything else, including HTML and SVG, is at most
+// shown as text.
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { requestBlob, saveFile } from '../api.js';
 import { formatBytes } from '../format.js';
@@ -14,7 +15,7 @@ import { saveChanges, uploadAttachment } from './writes.js';
 const SAMPLE_BYTES = 16_000;
 const MEDIA_BYTES = 20_000_000;
 
-/** By the pattern of their first bytes, read as Latin-1. */
+/** Media types by the pattern of a file's first bytes, read as Latin-1. */
 const MEDIA_TYPES = [
   [/^.PNG\r\n/s, 'image/png'],
   [/^\xff\xd8\xff/, 'image/jpeg'],
@@ -30,7 +31,9 @@ const MEDIA_TYPES = [
 
 const pathOf = (token) => `api/v5/attachments/${encodeURIComponent(token.id)}`;
 
-/** Undefined unless the bytes are UTF-8 without a NUL. They may end inside a character. */
+/**
+ * Decodes UTF-8, or returns undefined if the bytes are invalid or contain a NUL. The bytes may end inside a character.
+ */
 function decodeText(bytes) {
   try {
     return bytes.includes(0) ? undefined : new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true });

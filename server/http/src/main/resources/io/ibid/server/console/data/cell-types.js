@@ -1,4 +1,5 @@
-// How a cell's value becomes text and comes back. A value keeps its type: only the document's editor changes one.
+// Converts a cell's value to editable text and back. A value keeps its type: only the document editor can change a
+// type.
 import { fieldOf, Float, stringify } from '../json.js';
 import { parseStorable, typeNameOf } from './changes.js';
 import { typeName } from './fields.js';
@@ -38,7 +39,10 @@ function keepTypes(before, after, path) {
   return type === 'array' && value.length === before.length ? value.map((each, index) => inner(index, each)) : value;
 }
 
-/** A cell without a value follows its column, so that 01234 stays a text, 7 becomes a float, and a counter begins at 0. */
+/**
+ * Returns the type of an empty cell, which follows its column: 01234 stays a string, 7 becomes a float, and a counter
+ * begins at 0.
+ */
 function typeOfEmptyCell(row, name, rows) {
   const other = rows.find(({ document }) => (fieldOf(document, name) ?? null) !== null);
   const type = other && (hiddenType(other, [name]) ?? typeNameOf(other.document[name]));
@@ -63,7 +67,7 @@ export function cellTypeOf(row, name, rows) {
   return { row, hint: 'Text, as JSON', text: stringify(value), read: (text) => keepTypes(value, parseStorable(text), [name]) };
 }
 
-/** The name of the type of a column's values, if they have only one. */
+/** Returns the name of the type of a column's values, if all have the same type. */
 export function columnType(name, rows) {
   const filled = rows.filter(({ document }) => (fieldOf(document, name) ?? null) !== null);
   const types = new Set(filled.map((row) => typeName(hiddenType(row, [name]) ?? typeNameOf(row.document[name]))));

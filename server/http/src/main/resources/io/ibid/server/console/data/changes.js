@@ -16,7 +16,7 @@ const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 const isInteger = (value) => typeof value === 'bigint' || Number.isInteger(value);
 
-/** Like `typeOf`, but it tells an integer from a float. */
+/** Like `typeOf`, but distinguishes integers from floats. */
 export const typeNameOf = (value) => (typeOf(value) !== 'number' ? typeOf(value) : isInteger(value) ? 'integer' : 'float');
 
 function requireStorable(value) {
@@ -25,7 +25,7 @@ function requireStorable(value) {
   if (Array.isArray(value) || isObject(value)) Object.values(value).forEach(requireStorable);
 }
 
-/** Parses JSON that the user has typed, and throws for a number that the database would round or refuse. */
+/** Parses JSON that the user has typed, and throws for a number that the database would round or reject. */
 export function parseStorable(text) {
   const value = parse(text);
   requireStorable(value);
@@ -42,14 +42,17 @@ function increment(path, type, before, after) {
   return { kind: 'increment', path, type, value: Number.isInteger(amount) ? new Float(amount) : amount };
 }
 
-/** The paths at which the value has one of these strings. */
+/** Returns the paths at which the value has one of these strings. */
 function findStrings(value, strings, path = []) {
   if (strings.has(value)) return [path];
   const steps = Array.isArray(value) ? [...value.keys()] : isObject(value) ? Object.keys(value) : [];
   return steps.flatMap((step) => findStrings(value[step], strings, [...path, step]));
 }
 
-/** Binary values stay binary when they are edited, and inside an array or a register also when they move. */
+/**
+ * Returns the paths of the binary values after an edit. A binary value stays binary when it is edited, and inside an
+ * array or a register also when it moves.
+ */
 function binaryAfterEdit(row, path, before, after) {
   const paths = binaryPaths(row, path);
   if (paths.length === 0) return [];

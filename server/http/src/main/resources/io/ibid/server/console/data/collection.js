@@ -39,7 +39,7 @@ function Filter({ selection }) {
   `;
 }
 
-/** What a collection or a database without documents offers. `onOpen` gets the component of a dialog. */
+/** The placeholder for a collection or a database without documents. `onOpen` receives the component of a dialog. */
 export function NoDocuments({ title, onOpen }) {
   const action = html`
     <div class="row">

@@ -18,7 +18,10 @@ const unknownAuthor = (author) => `Author ${author.slice(0, 8)}`;
 
 const ASK_RELAYED = 'SYNC CONTEXT (PEERS WHERE hops > 1) SELECT _id FROM system:authors WHERE isLocal';
 
-/** The names of those authors that are peers known here, by author. Restricted permissions allow neither of the two requests. */
+/**
+ * Loads the names of the authors that are known peers, by author id. Restricted permissions allow neither of the two
+ * requests.
+ */
 async function loadKnownAuthors(authors, signal) {
   if (identity().isRestricted) return { names: new Map(), nodes: new Map() };
   const [{ items }, mesh] = await Promise.all([
@@ -30,16 +33,16 @@ async function loadKnownAuthors(authors, signal) {
   return { names, nodes };
 }
 
-/** Releases up to 0.3.0 report an author with its last four bytes, which later ones show as zeros. */
+/** Zeroes the last four bytes of an author id. Releases up to 0.3.0 report these bytes, and later ones show zeros. */
 const withoutOpening = (author) => String(author).slice(0, 24).padEnd(32, '0');
 
-/** Only a device behind a relay knows which authors it is, so it is asked. */
+/** Queries the devices behind relays for their author ids, which only they know. */
 async function askRelayedAuthors(nodes, signal) {
   const { result } = await request('api/v5/sync/remote_execute', { body: { statement: ASK_RELAYED }, signal, isRead: true });
   return new Map(result.flatMap(({ peer, items }) => items.map((item) => [withoutOpening(item?._id), nodes.get(peer)?.name])));
 }
 
-/** Returns the function that names an author. Where a request fails, the author's id has to do. */
+/** Returns a function that names an author. If a request fails, that function falls back to the author's id. */
 function useAuthorNames(authors) {
   const known = useLoad((signal) => loadKnownAuthors(authors, signal), [authors.join()]).data;
   const isWorthAsking = () => can('admin') && authors.some((author) => !known.names.has(author)) && [...known.nodes.values()].some(({ status }) => status === 'relayed');

@@ -19,10 +19,13 @@ import { deleteDocuments } from './writes.js';
 
 const COUNT_EVERY_MS = 1000;
 
-/** Sorting more documents than this without an index is slow enough to say so. */
+/** Above this many documents, sorting without an index is slow, and the view says so. */
 const UNINDEXED_DOCUMENTS = 50_000;
 
-/** The size of the collection, which the database knows without a scan. For restricted permissions it would scan, so they get none. */
+/**
+ * Returns the size of the collection, which the database knows without a scan. Restricted permissions would need a
+ * scan, so they get no count.
+ */
 function useCount(collection) {
   const count = async (signal) => (await execute(`SELECT COUNT(*) AS n FROM ${quote(collection)}`, {}, { signal })).items[0].n;
   return useLoad(async (signal) => (identity().isRestricted ? undefined : count(signal)), [collection], { everyMs: COUNT_EVERY_MS }).data;
@@ -80,7 +83,10 @@ function describeSize(page, count, isFiltered) {
 /** The position is in the address as `at` and `atValue`, the cursor of the first visible row. */
 const cursorIn = ({ at, atValue = '' }) => (at ? { id: at, value: atValue } : null);
 
-/** Returns the function that writes a cursor into the address. A cursor that gets there otherwise, as by the back button, moves the window. */
+/**
+ * Returns a function that writes a cursor into the address. If the address changes in another way, as by the back
+ * button, the window moves.
+ */
 function usePositionInAddress(params, rowWindow) {
   const written = useRef(cursorIn(params));
   useEffect(() => {

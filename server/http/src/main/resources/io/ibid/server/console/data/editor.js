@@ -12,7 +12,7 @@ import { insertDocuments, saveChanges } from './writes.js';
 
 const NEW_DOCUMENT = '{\n  \n}';
 
-/** `{value}`, or `{problem}` with the message of what `read` has thrown for the parsed text. */
+/** Parses the text and passes it to `read`. Returns `{value}`, or `{problem}` with the message of an error. */
 function useParsed(text, read) {
   return useMemo(() => {
     try {
@@ -23,7 +23,10 @@ function useParsed(text, read) {
   }, [text]);
 }
 
-/** While it is active, the browser asks before a reload. Where the browser allows it, the back button calls `onBack` instead of leaving. */
+/**
+ * While active, makes the browser confirm a reload. Where the browser allows it, the back button calls `onBack` instead
+ * of leaving.
+ */
 function useLeaveGuard(isActive, onBack) {
   useLayoutEffect(() => {
     if (!isActive) return undefined;
@@ -40,7 +43,7 @@ function useLeaveGuard(isActive, onBack) {
   }, [isActive]);
 }
 
-/** Like `FormDialog`, but it asks before it discards typed text. */
+/** Like `FormDialog`, but asks for confirmation before it discards typed text. */
 function EditorDialog({ isDirty, onSubmit, onClose, ...dialog }) {
   const [outcome] = useState({ isSaved: false });
   useLeaveGuard(isDirty, close);
@@ -61,7 +64,7 @@ function toDocuments(value) {
   return documents;
 }
 
-/** Without a selection it asks for a collection, which its first document creates. */
+/** Inserts documents. Without a selection, the dialog asks for a collection, which is created by its first document. */
 export function InsertDialog({ selection, onClose }) {
   const [collection, setCollection] = useState(selection?.collection ?? '');
   const [text, setText] = useState(NEW_DOCUMENT);
@@ -82,7 +85,10 @@ export function InsertDialog({ selection, onClose }) {
   `;
 }
 
-/** `isOutdated` tells that the field has changed since the editor opened, and `current` is its value now. */
+/**
+ * Shows one change. `isOutdated` means that the field has changed since the editor opened, and `current` is its value
+ * now.
+ */
 function ChangeLine({ change: { kind, path, value }, before, isOutdated, current }) {
   const tone = { set: 'accent', increment: 'success', remove: 'danger' }[kind];
   const changesType = kind === 'set' && before !== undefined && typeNameOf(before) !== typeNameOf(value);

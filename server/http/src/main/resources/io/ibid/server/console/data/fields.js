@@ -9,7 +9,10 @@ const TYPE_NAMES = { COUNTER: 'counter', PN_COUNTER: 'PN counter', REGISTER: 're
 
 export const typeName = (type) => TYPE_NAMES[type] ?? type;
 
-/** The file name in an attachment token's metadata, which is any text that its author chose. */
+/**
+ * Returns the file name in an attachment token's metadata. The name is untrusted, since its author may choose any
+ * string.
+ */
 export const attachmentName = ({ metadata }) => [metadata?.name, metadata?.filename].find((name) => typeof name === 'string' && name) ?? 'attachment';
 
 export function AttachmentLabel({ token }) {

@@ -14,10 +14,10 @@ import { hasConflict, hiddenType } from './rows.js';
 const MOST_COLUMNS = 50;
 const MARK_COLUMN_PX = 40;
 const NOTE_COLUMN_PX = 320;
-/** Ids often differ only at their end. */
+/** The id column may be wide, because ids often differ only at their end. */
 const ID_COLUMN_PX_MAX = 560;
 
-/** The fields of the rows other than `_id`, and the field by which they are sorted. */
+/** Returns the names of the rows' fields and of the sort field, without `_id`. */
 export function fieldNames(rows, sort) {
   const fields = new Set([sort, ...rows.flatMap((row) => Object.keys(row.document))]);
   fields.delete('_id');
@@ -26,7 +26,10 @@ export function fieldNames(rows, sort) {
 
 const valuesOf = (rows, name) => rows.map((row) => fieldOf(row.document, name));
 
-/** The widths of the columns by name. A column keeps the width that fitted its first values, so that the table does not jitter. */
+/**
+ * Returns the widths of the columns by name. A column keeps the width that fitted its first values, so that the table
+ * does not jitter.
+ */
 function useWidths(names, rows, layout) {
   const fitted = useRef(new Map());
   const fit = (name) => fitWidth(`${name} ${columnType(name, rows) ?? ''}`, valuesOf(rows, name), name === '_id' ? ID_COLUMN_PX_MAX : undefined);
@@ -36,7 +39,7 @@ function useWidths(names, rows, layout) {
 
 const focusCell = (cell) => (cell?.querySelector('a, input') ?? cell)?.focus();
 
-/** The cell to which a key leads. The last cell of a row only fills it. */
+/** Returns the cell to which a key moves the focus. The last cell of a row is a filler, and is skipped. */
 function neighbourOf(cell, key) {
   const row = cell.parentElement;
   const cells = [...row.cells].slice(0, -1);
@@ -117,7 +120,7 @@ function useTabStop(rows, names) {
   return [{ key: rows.some((row) => row.key === key) ? key : rows[0]?.key, name: names.includes(name) ? name : '_id' }, setFocused];
 }
 
-/** The cell that is being edited, as `{key, name, markup}`, and the function that begins an edit. */
+/** Returns the cell that is being edited, as `{key, name, markup}`, and a function that begins an edit. */
 function useCellEditor(collection, rows, names) {
   const [edit, setEdit] = useState(null);
   const row = names.includes(edit?.name) && rows.find(({ key }) => key === edit.key);

@@ -6,11 +6,17 @@ import { Button, Checkbox, CodeBlock, confirm, Dialog, Notice, Select, TextField
 import { FileField } from './attachments.js';
 import { TransferStatus, useTransfer } from './transfer.js';
 
-/** A preview uploads the file, so a larger one gets none. The import itself checks every file before it writes. */
+/**
+ * The largest file that gets a preview, since a preview uploads the file. The import itself checks every file before it
+ * writes.
+ */
 const PREVIEW_BYTES = 5_000_000;
 const PREVIEW_DELAY_MS = 250;
 
-/** A server closes the connection when an upload is too large, and a browser then cannot read the reason. */
+/**
+ * The server's default limit. A server closes the connection when an upload is too large, and a browser then cannot
+ * read the reason.
+ */
 const DEFAULT_UPLOAD_BYTES = 100 * 2 ** 20;
 const LARGE_FILE_ADVICE = 'A server accepts 100 MiB unless --max-attachment allows more. Compress the file with gzip, or use ibid import.';
 
@@ -20,7 +26,9 @@ const CONFLICT_POLICIES = [
   { value: 'update', label: 'Write the file’s fields over it' },
 ];
 
-/** The importer detects all of these, and names the option when it cannot. */
+/**
+ * The options that override the importer's detection. When a detection fails, the importer's message names the option.
+ */
 const OVERRIDES = [
   ['encoding', 'Encoding', 'windows-1251'],
   ['separator', 'CSV separator', '; or tab'],
@@ -49,7 +57,7 @@ function Options({ options, onChange }) {
   `;
 }
 
-/** Without a selection it proposes the file's name as the collection. */
+/** Imports a file. Without a selection, the dialog proposes the file's name as the collection. */
 export function ImportDialog({ selection, onClose }) {
   const [file, setFile] = useState();
   const [options, setOptions] = useState({ collection: selection?.collection ?? '', 'on-conflict': 'fail' });

@@ -16,7 +16,7 @@ function markTokens(text) {
 
 const EXTENSIONS = [highlighting(markTokens)];
 
-/** The place of a syntax error, if the browser's message names one. */
+/** Returns the position of a syntax error, if the browser's message names one. */
 function locate(text, message) {
   const [, position] = /in JSON at position (\d+)/.exec(message) ?? [];
   if (position === undefined) return undefined;

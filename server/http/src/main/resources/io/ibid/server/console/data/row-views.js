@@ -1,4 +1,4 @@
-// A window's rows as a list of JSON trees, and what these share with the rows of the grid.
+// Shows a window's rows as a list of JSON trees. Also has the parts that these rows share with those of the grid.
 import { useEffect, useRef } from 'preact/hooks';
 import { classes, html } from '../html.js';
 import { typeOf } from '../json.js';
@@ -14,7 +14,7 @@ import { idText } from './rows.js';
  * @property {?{keys: Set<string>, set: function(string[], boolean)}} marks the documents that are marked for deletion; null for a read-only key
  */
 
-/** Lights a row up when its document changes. */
+/** Highlights a row briefly when its document changes. */
 export function useFlash(row) {
   const element = useRef();
   const first = useRef(row);
@@ -27,7 +27,7 @@ export function useFlash(row) {
   return element;
 }
 
-/** An id that is no string has the colour of its type, which tells 1 from "1". */
+/** Shows an id. An id that is not a string has the colour of its type, which distinguishes 1 from "1". */
 export const Id = ({ id }) => html`<span class=${classes(typeof id !== 'string' && `json-${typeOf(id)}`)}>${idText(id)}</span>`;
 
 export function Mark({ row, marks, tabindex }) {

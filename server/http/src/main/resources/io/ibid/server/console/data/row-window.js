@@ -10,7 +10,7 @@ export const WINDOW_ROWS = 150;
 
 const isTooLarge = (error) => error?.message.startsWith('query result is too large') ?? false;
 
-/** Keeps the objects of the rows that have not changed, so that a view can tell which ones have. */
+/** Converts items to rows. An unchanged row keeps its object, so that a view can detect changes by identity. */
 function reuseRows(items, previous = []) {
   const known = new Map(previous.map((row) => [row.key, row]));
   return items.map(toRow).map((row) => (isEqual(known.get(row.key), row) ? known.get(row.key) : row));

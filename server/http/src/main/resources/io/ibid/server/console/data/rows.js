@@ -19,15 +19,15 @@ export const valueAt = (value, path) => path.reduce((inner, step) => (inner inst
 
 export const startsWith = (path, prefix) => prefix.every((step, index) => step === path[index]);
 
-/** `engine.kw`, for people. */
+/** Formats a path for display, such as `engine.kw`. */
 export const pathText = (path) => path.join('.');
 
-/** The type that the value's JSON does not show, if there is one. */
+/** Returns the value's type if its JSON does not show that type, and otherwise undefined. */
 export const hiddenType = (row, path) => row.types.find((entry) => isEqual(entry.path, path))?.type;
 
 export const hasConflict = (row, path) => row.conflicts.some((conflict) => startsWith(conflict.path, path));
 
-/** The paths of the binary values at or below `path`, relative to it. */
+/** Returns the paths of the binary values at or below `path`, relative to it. */
 export function binaryPaths(row, path) {
   return row.types.filter((entry) => entry.type === 'BINARY' && startsWith(entry.path, path)).map((entry) => entry.path.slice(path.length));
 }
@@ -35,7 +35,10 @@ export function binaryPaths(row, path) {
 /** @returns {Key} */
 export const keyAt = (row, name) => ({ value: fieldOf(row.document, name), binary: binaryPaths(row, [name]) });
 
-/** The key's JSON, and on a second line its binary paths if it has any. A missing value has no text. */
+/**
+ * Encodes a key as its JSON, with its binary paths on a second line if it has any. A missing value becomes an empty
+ * string.
+ */
 export const encodeKey = ({ value, binary }) => (value === undefined ? '' : stringify(value) + (binary.length > 0 ? `\n${stringify(binary)}` : ''));
 
 /**
@@ -59,5 +62,5 @@ export function toRow(item) {
   return { ...row, key: encodeKey(keyAt(row, '_id')) };
 }
 
-/** The id as people read it: a string without its quotes. */
+/** Formats an id for display. A string loses its quotes. */
 export const idText = (id) => (typeof id === 'string' && id !== '' ? id : stringify(id));

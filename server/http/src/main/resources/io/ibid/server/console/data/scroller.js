@@ -11,7 +11,7 @@ const MARGIN_ROWS = 25;
 const PAGE_ROWS = 50;
 const SETTLE_MS = 300;
 
-/** The row elements, and the indexes of the first and the last visible one. */
+/** Returns the row elements, and the indexes of the first and the last visible one. */
 function measure(scroller) {
   const elements = [...scroller.querySelectorAll('[data-row]')];
   const { top, bottom } = scroller.getBoundingClientRect();
@@ -22,8 +22,9 @@ function measure(scroller) {
 }
 
 /**
- * The first visible row that the next page has too, with its place on the screen. An unchanged row is preferred, since an update may move a row
- * in the order. At the top of the collection there is no anchor, so that new first rows come into view.
+ * Returns the first visible row that the next page has too, with its position on the screen. An unchanged row is
+ * preferred, since an update may move a row in the order. At the top of the collection there is no anchor, so that new
+ * first rows come into view.
  */
 function findAnchor(scroller, page, next) {
   if (page.isFirst && scroller.scrollTop === 0) return undefined;
@@ -34,7 +35,10 @@ function findAnchor(scroller, page, next) {
   return element && { element, top: element.getBoundingClientRect().top };
 }
 
-/** Not all browsers anchor the scroll position by themselves, and none does at the very top. */
+/**
+ * Keeps the visible rows in place when the page changes. Not all browsers do that by themselves, and none does at the
+ * very top.
+ */
 function useScrollAnchor(scroller, page) {
   const rendered = useRef();
   // Measured while rendering, when the elements still show the previous page.
@@ -76,7 +80,10 @@ export function Scroller({ rowWindow, page, sort, status, onSettle, children }) 
 
   const cursorAt = (index) => (page.rows.length > 0 ? cursorOf(page.rows[Math.min(index, page.rows.length - 1)], sort) : page.position.cursor);
 
-  /** A window that large documents have shrunk moves only by the buttons. */
+  /**
+   * Moves the window when the visible rows approach its edge. A window that has shrunk because of large documents moves
+   * only by the buttons.
+   */
   function slide() {
     if (rowWindow.isLoading || rowWindow.page.error || moveBefore.isBusy || page.size < WINDOW_ROWS) return;
     const { first, last } = measure(scroller.current);

@@ -39,7 +39,7 @@ export class Arguments {
   }
 }
 
-/** A path that begins with its collection, which a field with the collection's name needs. */
+/** Returns a path that begins with its collection. A field that is named like the collection needs this. */
 export const qualified = (collection, path) => quotePath([collection, ...path]);
 
 export const isDocument = (collection, key, args) => `${qualified(collection, ['_id'])} = ${args.addKey(key)}`;
@@ -54,7 +54,10 @@ export function selectDocument(collection, key) {
   return [`${selectRows(collection)} WHERE ${isDocument(collection, key, args)}`, args.values];
 }
 
-/** The DQL condition of a selection; empty for all documents. The filter has lines of its own, so that a comment in it ends there. */
+/**
+ * Returns the DQL condition of a selection, which is empty for all documents. The filter has lines of its own, so that
+ * a comment in it ends there.
+ */
 export function conditionOf({ collection, filter, onlyConflicts }) {
   return [filter && `(\n${filter}\n)`, onlyConflicts && `conflicts(${quote(collection)}) IS NOT MISSING`].filter(Boolean).join(' AND ');
 }
@@ -63,8 +66,9 @@ export function conditionOf({ collection, filter, onlyConflicts }) {
 export const cursorOf = (row, sort) => ({ id: row.key, value: sort === '_id' ? '' : encodeKey(keyAt(row, sort)) });
 
 /**
- * The condition for the cursor's document and those behind it. Arrays are compared because values of different types compare only there.
- * In an array a missing field equals NULL, although it sorts after NULL, so these two need conditions of their own.
+ * Returns the condition that selects the cursor's document and those after it. It compares arrays, because values of
+ * different types compare only there. In an array a missing field equals NULL, although it sorts after NULL, so these
+ * two need conditions of their own.
  */
 function keyset({ collection, sort }, cursor, isDescending, args) {
   const comparison = isDescending ? '<=' : '>=';
@@ -85,8 +89,11 @@ function selectFrom(select, selection, cursor, isDescending, limit) {
   return [`${select}${conditions.length > 0 ? ' WHERE ' : ''}${conditions.join(' AND ')} ORDER BY ${order.join(', ')} LIMIT ${limit}`, args.values];
 }
 
-/** The statement and arguments for `limit` rows from the cursor on, or from the start if it is null. */
+/** Returns the statement and arguments for `limit` rows from the cursor on, or from the start if the cursor is null. */
 export const selectForwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, selection.isDescending, limit);
 
-/** Likewise for the rows up to the cursor or the end, last one first. */
+/**
+ * Returns the statement and arguments for `limit` rows up to the cursor, or up to the end if it is null, last row
+ * first.
+ */
 export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, !selection.isDescending, limit);

@@ -1,4 +1,5 @@
-// What the import and the export share: a request whose response is a stream of events, and how its progress and outcome look.
+// The parts that import and export share: a request whose response is a stream of events, and the display of its
+// progress and outcome.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { events, send } from '../api.js';
 import { plural } from '../format.js';

@@ -6,7 +6,7 @@ import { Arguments, isDocument, qualified } from './statements.js';
 
 const NOT_WRITTEN = 'Nothing was written: the document has been deleted, or this key may not write it.';
 
-/** `(a MAP (b REGISTER))` for fields given as `{path, type}`. */
+/** Returns type declarations such as `(a MAP (b REGISTER))` for fields given as `{path, type}`. */
 function declarations(fields) {
   const declared = [...Map.groupBy(fields, ({ path }) => path[0])].map(([name, named]) => {
     const inner = named.filter(({ path }) => path.length > 1).map(({ path, type }) => ({ path: path.slice(1), type }));

@@ -7,7 +7,7 @@ const SCALE_RANGE = [0.04, 2];
 const LARGEST_FITTED_SCALE = 1.15;
 /** Below this scale text is unreadable, and nodes become dots. */
 const FAR_SCALE = 0.4;
-/** The room around the centres of the outermost nodes, for their cards. */
+/** The margin around the centres of the outermost nodes, which leaves space for their cards. */
 const MARGIN = { x: 100, y: 90 };
 /** Pixels at the bottom of the viewport that the legend covers. */
 const LEGEND_HEIGHT = 40;
@@ -19,7 +19,7 @@ const LEGEND_HEIGHT = 40;
  */
 export function createCamera(viewport, world, onDrag) {
   const selection = select(viewport);
-  /** The places that stay in view when the window changes; null once the user has moved the camera. */
+  /** The positions that stay in view when the window is resized; null once the user has moved the camera. */
   let followed = null;
 
   const zooming = zoom()

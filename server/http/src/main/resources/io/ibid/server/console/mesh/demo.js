@@ -19,10 +19,10 @@ export async function writeNote(peer, text) {
   writers.set(new Set(writers.get()).add(peer.name));
 }
 
-/** Anybody may write any value into the note through DQL. */
+/** Returns the note's text, or an empty string if it has another type. DQL can write any value into the note. */
 export const textOf = (note) => (typeof note?.text === 'string' ? note.text : '');
 
-/** The different texts that the peers show. */
+/** Returns the different strings that the peers' notes have. */
 export const distinctTexts = (demo) => [...new Set(demo.peers.map((peer) => textOf(peer.note)))];
 
 /** Cuts a cable, or reconnects it. */
@@ -39,7 +39,7 @@ export function CableButton({ link, reload, compact }) {
   `;
 }
 
-/** The note as one peer has it. While the peers disagree, each text has a colour. */
+/** The note as one peer has it. While the peers disagree, each version has its own colour. */
 export function NoteRow({ demo, peerKey }) {
   const peer = demo.peers.find((each) => each.peerKey === peerKey);
   if (!peer?.note) return null;

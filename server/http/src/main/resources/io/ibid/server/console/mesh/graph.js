@@ -15,7 +15,7 @@ const MOST_DETAILED = 60;
 const MOST_ANIMATED = 24;
 const ZOOM_STEP = 1.5;
 
-/** Outlives the component, so that the picture is the same after a visit to another page. */
+/** The nodes' positions. They outlive the component, so that the picture is the same after a visit to another page. */
 const storedPlaces = createStore(new Map());
 
 function moveNode(peerKey, by) {

@@ -14,7 +14,7 @@ import { neighboursOf } from './model.js';
 const NOTE_HREF = href(['data', 'notes'], { id: stringify('today') });
 const SUGGESTIONS = ['Sushi', 'Tacos', 'Curry', 'Ramen'];
 
-/** A peer on each side of a cut cable; a small peer rather than the server. */
+/** Returns one peer on each side of a cut cable, and prefers a small peer to the server. */
 function peersAcross(demo, cable) {
   const neighbours = neighboursOf(demo.peers.map((peer) => peer.peerKey), demo.links.filter((link) => !link.cut));
   const [server] = demo.peers;

@@ -15,7 +15,7 @@ const TRANSPORTS = new Map([
 
 const LINK_STATES = { down: 'Not connected', cut: 'Cut', reconnecting: 'Reconnecting' };
 
-/** An application may add transports with names of its own. */
+/** Returns the label and colour of a link's transport. An application may add transports with names of its own. */
 export const transportOf = ({ transport }) => TRANSPORTS.get(transport) ?? { label: transport, colour: 'var(--series-3)' };
 
 export const describeLink = (link) => LINK_STATES[link.state] ?? transportOf(link).label;
@@ -26,7 +26,10 @@ export function statusOf({ status, role }) {
   return { label: status === 'relayed' ? 'Relayed' : 'Connected', tone: 'success' };
 }
 
-/** `12 documents`, or in commits for a peer whose subscriptions are unknown. Undefined if nothing is known to be outstanding. */
+/**
+ * Formats a lag as `12 documents`, or in commits for a peer whose subscriptions are unknown. Returns undefined if
+ * nothing is known to be outstanding.
+ */
 export function describeLag(lag) {
   if (lag?.documents !== undefined) return lag.documents > 0 ? plural(lag.documents, 'document') : undefined;
   return lag?.commits > 0 ? plural(lag.commits, 'commit') : undefined;

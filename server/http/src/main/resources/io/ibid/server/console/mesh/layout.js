@@ -1,5 +1,6 @@
-// Where the nodes stand. A node keeps its place once it has one, so the picture never moves under the reader. The layout is computed
-// at once and not animated: new nodes start next to a neighbour, and a short force simulation then untangles them.
+// Positions the nodes. A node keeps its position once it has one, so the picture never moves while it is being read.
+// The layout is computed at once and not animated: new nodes start next to a neighbour, and a short force simulation
+// then untangles them.
 import { forceCollide, forceLink, forceManyBody, forceSimulation } from 'd3-force';
 import { quadtree } from 'd3-quadtree';
 import { neighboursOf } from './model.js';
@@ -13,24 +14,30 @@ const TICKS = 60;
 const MOST_IN_FAN = 8;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 const DOWNWARDS = Math.PI / 2;
-/** A device that leaves finds its place again, until this many places are unused. */
+/** The most positions that are kept for devices that have left, so that they return to the same place. */
 const MOST_UNUSED_PLACES = 200;
 
 /** @typedef {Map<string, {x: number, y: number}>} Places by peer key */
 
 const away = (centre, angle, distance) => ({ x: centre.x + distance * Math.cos(angle), y: centre.y + distance * Math.sin(angle), angle });
 
-/** The seats of a sunflower spiral, which fill a disc evenly. */
+/** Returns a position on a sunflower spiral, which fills a disc evenly. */
 const seatInDisc = (centre, index) => away(centre, centre.angle + (index + 1) * GOLDEN_ANGLE, Math.hypot(LINK_LENGTH, DISC_STEP * Math.sqrt(index)));
 
-/** A chain below the root hangs straight down, which keeps small meshes narrow. */
+/**
+ * Returns a position in a fan around the parent. A chain below the root hangs straight down, which keeps small meshes
+ * narrow.
+ */
 function seatInFan(parent, index, count) {
   if (count === 1 && Math.sin(parent.angle) > 0) return away(parent, DOWNWARDS, LINK_LENGTH);
   const step = parent.isRoot ? Math.min(1.45, (2 * Math.PI) / count) : Math.min(1, Math.PI / count);
   return away(parent, parent.angle + ((count - 1) / 2 - index) * step, LINK_LENGTH);
 }
 
-/** The bodies of the simulation. Those with a place are pinned to it, and the others take a free seat near their parent. */
+/**
+ * Returns the bodies of the simulation. A node with a position is pinned to it, and the others take a free position
+ * near their parent.
+ */
 function seed(mesh, neighbours, places) {
   const bodies = new Map();
   const order = new Map([...mesh.nodes.keys()].map((key, index) => [key, index]));
@@ -45,7 +52,10 @@ function seed(mesh, neighbours, places) {
     return bodies.get(key);
   }
 
-  /** Adds all that `start` reaches, breadth first. Around a hub it adds one branch after the other, so that each stays together. */
+  /**
+   * Adds all nodes that `start` reaches, breadth first. Around a hub it adds one branch after the other, so that each
+   * stays together.
+   */
   function grow(start, isInDisc) {
     const queue = [start];
     for (const parent of queue) {

@@ -1,4 +1,4 @@
-// What the graph draws for one node or link. Places are in the coordinates of layout.js.
+// Draws the graph's nodes and links. Positions are in the coordinates of layout.js.
 import { classes, html } from '../html.js';
 import { Icon } from '../ui/index.js';
 import { describeLag, describeLink, describeRate, deviceHref, statusOf, transportOf } from './labels.js';
@@ -53,7 +53,7 @@ export function LinkLine({ link, from, to, isAnimated, isDimmed }) {
   `;
 }
 
-/** Whether a label would cover more than half of what the two cards leave of the line. */
+/** Returns whether a label would cover more than half of the line's visible part between the two cards. */
 function isShort(from, to) {
   const [dx, dy] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
   const shareUnder = ({ width, height }) => Math.min(width / dx, height / dy);

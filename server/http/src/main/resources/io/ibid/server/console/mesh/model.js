@@ -1,4 +1,4 @@
-// Turns the responses of GET /api/v5/mesh, and in the demo those of GET /api/v5/demo, into what the view draws.
+// Converts the responses of GET /api/v5/mesh, and in the demo those of GET /api/v5/demo, into the view's model.
 import { request } from '../api.js';
 
 /**
@@ -29,10 +29,13 @@ import { request } from '../api.js';
 
 /** @typedef {{self: string, nodes: Map<string, Node>, links: Link[], demo?: object}} Mesh `nodes` is sorted by name, after the local node and servers */
 
-/** Less than this between two responses is a keepalive, and no traffic worth showing. */
+/** Fewer bytes than this between two responses are only a keepalive, and are not shown as traffic. */
 const KEEPALIVE_BYTES = 48;
 
-/** The first three characters of all keys are nearly the same. */
+/**
+ * How many characters of a key distinguish nodes with the same name. The first three characters of all keys are nearly
+ * the same.
+ */
 const KEY_START_LENGTH = 8;
 
 const pairId = ({ from, to }) => [from, to].sort().join(':');
@@ -58,7 +61,10 @@ export function nodesOf(response, demo) {
   return new Map(named.map((node) => [node.peerKey, node]));
 }
 
-/** The demo knows its cables better than the server, which sees nothing behind a cut. */
+/**
+ * Returns the link for a cable of the demo. The demo's state of a cable wins over the server's, because the server sees
+ * nothing behind a cut.
+ */
 function linkOfCable(cable, reported) {
   const state = cable.cut ? 'cut' : cable.connected ? 'up' : 'reconnecting';
   const { from = cable.from, to = cable.to, lag } = reported ?? {};
@@ -109,7 +115,7 @@ export function matches(node, search) {
   return [node.name, node.userID].some((text) => text?.toLowerCase().includes(needle)) || node.peerKey.toLowerCase().startsWith(needle);
 }
 
-/** For each of the keys, the keys at the other ends of its links. */
+/** Returns, for each of the keys, the keys at the other ends of its links. */
 export function neighboursOf(keys, links) {
   const neighbours = new Map([...keys].map((key) => [key, []]));
   for (const { from, to } of links) {

@@ -45,7 +45,7 @@ function Content({ layout, ...props }) {
   return html`<div class="scroll"><${LinkTable} mesh=${mesh} links=${links} reload=${reload} /></div>`;
 }
 
-/** The whole mesh. With `isStale`, the server has stopped answering, and `mesh` is its last response. */
+/** The whole mesh. With `isStale`, the server has stopped responding, and `mesh` is its last response. */
 export function Overview({ mesh, params, isStale, reload }) {
   const search = params.q ?? '';
   const layout = LAYOUTS.some(({ id }) => id === params.as) ? params.as : 'graph';

@@ -19,7 +19,7 @@ async function collectionOptions(isAfterSystem) {
     });
 }
 
-/** The names before the cursor in `a.b.`, outermost first. */
+/** Returns the names before the cursor in `a.b.`, outermost first. */
 function pathBefore(tokens) {
   const path = [];
   for (let at = tokens.length - 1; at > 0 && tokens[at].text === '.'; at -= 2) {

@@ -15,7 +15,7 @@ const EXTENSIONS = [
   highlighting((text) => tokenize(text).flatMap(({ kind, from, to }) => (COLOURED.includes(kind) ? [{ from, to, class: `query-${kind}` }] : []))),
 ];
 
-/** The token at the offset; at the end of the text, the last one. */
+/** Returns the range of the token at an error's offset, or of the last token if the offset is at the end. */
 function locate(text, { message, offset }) {
   const tokens = tokenize(text);
   const { from, to } = tokens.find((token) => token.to > offset) ?? tokens.at(-1) ?? { from: 0, to: 0 };

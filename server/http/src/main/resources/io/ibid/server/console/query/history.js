@@ -17,7 +17,7 @@ function save(next) {
   entries.set(next);
 }
 
-/** Reads the storage again, because another tab may have added to it. */
+/** Adds a statement to the history. It reads the storage again, because another tab may have added to it. */
 export function remember(text, args) {
   if (text.length + args.length > LONGEST_ENTRY) return;
   const others = stored().filter((entry) => entry.text !== text || entry.args !== args);

@@ -23,7 +23,7 @@ const PURPOSES = {
   finalProjection: 'Returns the rows',
 };
 
-/** What the operator works on, in the plan's own notation without the backticks. */
+/** Returns the operator's subject, such as its condition, in the plan's own notation without the backticks. */
 function subjectOf(operator) {
   const { condition, on, desc, orderBy, groupBy, aggregates, projections, set, collection, limit, offset } = operator;
   const parts = orderBy?.map(({ key, direction }) => `${key} ${direction}`) ?? projections?.map(({ alias, expression }) => alias ?? expression);

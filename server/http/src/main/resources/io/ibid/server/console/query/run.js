@@ -25,7 +25,7 @@ async function send({ statement, args, limit }, signal) {
     return { sent: limited, envelope: await execute(limited, args, { signal }) };
   } catch (error) {
     if (limited === statement.text || error.code !== 'query/invalid') throw error;
-    // Nothing has run. Without our LIMIT, the error speaks only of what the user has typed.
+    // Nothing has run yet. Without the added LIMIT, the error refers only to the text that the user has typed.
     return { sent: statement.text, envelope: await execute(statement.text, args, { signal }) };
   }
 }

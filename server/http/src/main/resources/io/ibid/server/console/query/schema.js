@@ -8,7 +8,10 @@ const CACHE_MS = 10_000;
 
 const cache = new Map();
 
-/** A failure yields no rows: completion is no place for an error, and the user gets it on running a statement. */
+/**
+ * Returns a statement's rows, cached briefly. A failure yields no rows, because completion shows no errors; the user
+ * sees the error on running a statement.
+ */
 function cachedRows(statement) {
   if (!cache.has(statement)) {
     cache.set(statement, execute(statement).then(({ items }) => items, () => []));
@@ -17,7 +20,7 @@ function cachedRows(statement) {
   return cache.get(statement);
 }
 
-/** Makes the next lookups see what a statement has written. */
+/** Clears the cache, so that the next lookups see a statement's writes. */
 export const forgetSchema = () => cache.clear();
 
 /** @returns {Promise<Array<{name: string, isSystem: boolean}>>} */

@@ -1,4 +1,4 @@
-// What the editor needs to know about a statement before the server has seen it.
+// Analyses a statement for the editor, before the server has seen it.
 import { nameOf, tokenize, wordOf } from './tokens.js';
 
 const PLAN_PREFIXES = ['EXPLAIN', 'PROFILE', 'ADVISE'];
@@ -44,7 +44,7 @@ export class Statement {
     return this.verb === 'SELECT' || ['EXPLAIN', 'ADVISE'].includes(this.prefix);
   }
 
-  /** What the statement would destroy, as a verb phrase; undefined if nothing. */
+  /** The damage that the statement would do, as a verb phrase; undefined if it does none. */
   get harm() {
     if (this.isRepeatable) return undefined;
     if (this.verb === 'UPDATE' && !this.hasKeyword('WHERE') && !this.hasKeyword('IDS')) return 'changes every document of the collection';

@@ -34,14 +34,14 @@ export function tokenize(text) {
   return tokens;
 }
 
-/** The token in capitals if it is a bare word, and otherwise undefined. */
+/** Returns the token in capitals if it is a bare word, and otherwise undefined. */
 export const wordOf = (token) => (['keyword', 'name'].includes(token?.kind) ? token.text.toUpperCase() : undefined);
 
-/** The name that a token stands for, without its backticks; undefined if the token cannot be a name. */
+/** Returns the name that a token stands for, without its backticks, or undefined if the token cannot be a name. */
 export function nameOf(token) {
   if (token?.kind === 'quoted') return token.text.replace(/^`|`$/g, '').replaceAll('``', '`');
   return wordOf(token) && !isReserved(token.text) ? token.text : undefined;
 }
 
-/** A name as a statement must have it: in backticks only where it needs them. */
+/** Formats a name for a statement, in backticks only if it needs them. */
 export const spell = (name) => (/^[A-Za-z_]\w*$/.test(name) && !isReserved(name) ? name : quote(name));

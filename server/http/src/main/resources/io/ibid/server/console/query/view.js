@@ -18,13 +18,13 @@ const LIMITS = [
   { value: 'none', label: 'No limit' },
 ];
 
-/** Browsers refuse very long addresses. */
+/** The longest statement that is kept in the address, because browsers reject very long addresses. */
 const LONGEST_IN_ADDRESS = 8000;
 const TYPING_PAUSE_MS = 250;
 
 /**
- * The editor's `{text, args}` and its setter. The address follows what is typed, so a reload or a visit to another view loses nothing.
- * An address that comes from elsewhere, as by the back button, replaces the draft.
+ * Returns the editor's `{text, args}` and its setter. The address follows the typed text, so a reload or a visit to
+ * another view loses nothing. An address that comes from elsewhere, as by the back button, replaces the draft.
  */
 function useDraft({ q = '', args = '' }) {
   const addressed = { text: q, args };
@@ -45,7 +45,10 @@ function useDraft({ q = '', args = '' }) {
   return [draft, setDraft];
 }
 
-/** A SELECT is run and measured. Any other statement is only explained, since PROFILE would write. */
+/**
+ * Adds PROFILE to a SELECT, so that it is run and measured. Any other statement gets EXPLAIN, since PROFILE would
+ * write.
+ */
 function withPlan(statement) {
   return statement.prefix ? statement : new Statement(`${statement.verb === 'SELECT' ? 'PROFILE' : 'EXPLAIN'} ${statement.text}`);
 }

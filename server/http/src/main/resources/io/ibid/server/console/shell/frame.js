@@ -47,7 +47,9 @@ function TopBar({ view }) {
   `;
 }
 
-/** Probes the server for as long as it is shown. The first response hides it, and makes the views load again. */
+/**
+ * A banner that probes the server while it is shown. The first response hides the banner, and makes the views reload.
+ */
 function DisconnectedBanner() {
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
@@ -57,7 +59,10 @@ function DisconnectedBanner() {
   return html`<div class="banner" role="alert"><${Icon} name="offline" />The server cannot be reached, so what you see may be out of date. Reconnecting…</div>`;
 }
 
-/** A view opens where it was left. The link of the current view leads to its beginning. */
+/**
+ * The navigation between views. A view reopens where it was left, and the link of the current view leads to its start
+ * page.
+ */
 function Rail({ route: { view: current, address } }) {
   const lastAddresses = useRef(new Map()).current;
   lastAddresses.set(current, address);

@@ -9,7 +9,7 @@ import { curlCommand, JAVA_COMMAND, javaProgram, mavenDependency, peerCommand } 
 
 const REFRESH_MS = 2000;
 
-/** What is shown to a key that may not list the providers. */
+/** The provider that is shown to a key that may not list the providers. */
 const ASSUMED_PROVIDER = { name: 'development', type: 'development', requiresToken: true };
 
 const TOKEN_CLASSES = ['comment', 'string', 'keyword'];

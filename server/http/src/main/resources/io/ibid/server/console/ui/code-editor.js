@@ -11,7 +11,10 @@ export function highlighting(mark) {
   return EditorView.decorations.compute(['doc'], (state) => Decoration.set(decorate(state)));
 }
 
-/** Left to itself, Chromium gives the new text the old one's colour by a `style` attribute, which the Content-Security-Policy forbids. */
+/**
+ * Replaces a selection with typed text. Chromium itself would give the new text the old one's colour by a `style`
+ * attribute, which the Content-Security-Policy forbids.
+ */
 const typingOverSelection = EditorView.domEventHandlers({
   beforeinput({ inputType, data }, view) {
     if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;

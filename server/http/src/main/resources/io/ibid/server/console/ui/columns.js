@@ -14,7 +14,7 @@ const TOOLTIP_CHARACTERS = 1000;
 
 const clamp = (value, { min, max }) => Math.round(Math.min(max, Math.max(min, value)));
 
-/** The width that shows the name and the first of the values, up to `max`. */
+/** Returns the width that fits the name and the first values, up to `max`. */
 export function fitWidth(name, values, max = FITTED_PX.max) {
   const lengths = values.slice(0, MEASURED_ROWS).map((value) => stringify(value)?.length ?? 0);
   return clamp(Math.max(name.length, ...lengths) * CHARACTER_PX + CELL_PADDING_PX, { ...FITTED_PX, max });

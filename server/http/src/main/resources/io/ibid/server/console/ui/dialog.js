@@ -24,7 +24,7 @@ export function Dialog({ title, kind, footer, onClose, onSubmit, children }) {
     event.preventDefault();
     handler?.();
   };
-  // A browser lets a page refuse only the first of several `cancel` events, and then closes the dialog without asking.
+  // A browser lets a page prevent only the first of several `cancel` events, and then closes the dialog regardless.
   function onKeyDown(event) {
     if (event.key !== 'Escape' || event.isComposing) return;
     event.preventDefault();
@@ -44,7 +44,10 @@ export function Dialog({ title, kind, footer, onClose, onSubmit, children }) {
   `;
 }
 
-/** A dialog whose button, named `action`, awaits `onSubmit`. It closes when that succeeds, and otherwise shows the error. Closing it does not stop the act. */
+/**
+ * A dialog whose button, named `action`, awaits `onSubmit`. It closes when that succeeds, and otherwise shows the
+ * error. Closing it does not cancel the action.
+ */
 export function FormDialog({ action, danger, disabled, onSubmit, onClose, children, ...dialog }) {
   const submit = useAction(async () => {
     await onSubmit();
@@ -99,7 +102,10 @@ function Confirmation({ title, message, action, typed, onConfirm, resolve }) {
   `;
 }
 
-/** Shows the dialog of `confirm`. The shell renders it once. A question ends with its page, as by the back button or by signing out. */
+/**
+ * Shows the dialog of `confirm`. The shell renders it once. Leaving the page, as by the back button or by signing out,
+ * dismisses the dialog.
+ */
 export function Confirmations() {
   const asked = useStore(question);
   useEffect(() => {

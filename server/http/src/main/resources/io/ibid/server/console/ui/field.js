@@ -16,7 +16,7 @@ function Field({ label, hideLabel, hint, error, class: extra, control }) {
   `;
 }
 
-/** With `rows` it has several lines, and with `mono` a fixed-width font. */
+/** A text field. With `rows` it has several lines, and with `mono` a fixed-width font. */
 export function TextField({ label, hideLabel, hint, error, class: extra, mono, icon, onChange, ...rest }) {
   const Tag = rest.rows ? 'textarea' : 'input';
   const control = (attributes) => html`

@@ -66,7 +66,7 @@ const PATHS = {
   user: `${circle(12, 8, 4)}M4.5 20.5a7.5 6 0 0 1 15 0`,
 };
 
-/** A decoration: the text or label beside it carries the meaning. */
+/** A decorative icon: the text or label beside it carries the meaning. */
 export function Icon({ name, size = 16, class: extra }) {
   return html`<svg class=${classes('icon', extra)} width=${size} height=${size} viewBox="0 0 24 24" aria-hidden="true"><path d=${PATHS[name]} /></svg>`;
 }

@@ -12,7 +12,10 @@ const PAGE_ROWS = 100;
 const MOST_COLUMNS = 100;
 const FITTED_PX_MAX = 480;
 
-/** The fields of all rows: in the order of the projection, then `_id`, then the others by name. A row has no order of its own. */
+/**
+ * Returns the fields of all rows: in the order of the projection, then `_id`, then the others by name. A row has no
+ * order of its own.
+ */
 function orderFields(rows, projection) {
   const fields = new Set(rows.flatMap(Object.keys));
   const listed = projection.map((candidates) => candidates.find((name) => fields.has(name)));
@@ -41,7 +44,7 @@ function RowTable({ rows, names, layout }) {
   `;
 }
 
-/** Both files have all rows and all columns. */
+/** The buttons that download the result as CSV or JSON. Both files have all rows and all columns. */
 function Downloads({ rows, names }) {
   const csv = () => toCsv([names, ...rows.map((row) => names.map((name) => fieldOf(row, name)))]);
   const json = () => stringify(rows.map((row) => inOrder(row, names)), 2);

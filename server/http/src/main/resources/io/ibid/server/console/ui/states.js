@@ -13,7 +13,7 @@ export function Empty({ icon = 'info', title, action, children, ...rest }) {
   `;
 }
 
-/** Appears only after a moment, so that a fast response does not flicker. */
+/** A spinner that appears only after a moment, so that a fast response does not flicker. */
 export function Loading() {
   return html`<div class="state loading" role="status"><span class="spinner" /><span class="muted">Loading…</span></div>`;
 }

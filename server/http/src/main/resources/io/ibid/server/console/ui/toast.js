@@ -18,10 +18,10 @@ function show(message, tone) {
 /** Reports that an action has succeeded. */
 export const toast = (message) => show(message, 'success');
 
-/** Reports the failure of an action that has no place of its own for it. */
+/** Reports the failure of an action that has no other place to show an error. */
 export const toastError = (error) => show(error.message, 'danger');
 
-/** The shell renders this once. */
+/** Shows the toasts. The shell renders this component once. */
 export function Toasts() {
   return html`
     <div class="toasts" role="status">

@@ -1,4 +1,4 @@
-// What an administrator can do about a device that is lost or retired.
+// An administrator's actions for a device that is lost or retired.
 import { useState } from 'preact/hooks';
 import { NewRevocation } from '../../admin/revocations.js';
 import { request } from '../../api.js';
@@ -20,7 +20,10 @@ async function forget(node) {
   navigate(href(['mesh']), { replace: true });
 }
 
-/** A server knows the verified user of an offline device only until it restarts. After that, it has the device's own word. */
+/**
+ * Revokes a device or its user. A server knows the verified user of an offline device only until it restarts; after
+ * that, it has only the user id that the device has reported.
+ */
 function RevokeDialog({ node, report, onClose }) {
   const user = node.userID ?? asText(report?.user_id);
   const source = user ? 'The device has reported this user id itself, so check it.' : 'Its user is not known here.';

@@ -39,13 +39,16 @@ async function observe(node, signal) {
   return { report, access, degradations, findings };
 }
 
-/** A device names its undelivered work only to a server, since a sync scope may withhold it from peers. */
+/**
+ * Treats a denied query as an empty result. A device lists its undelivered work only to a server, since a sync scope
+ * may withhold it from peers.
+ */
 function noneIfDenied(error) {
   if (error.cause === 'query/permission-denied') return [];
   throw error;
 }
 
-/** One query after the other, since a server runs few at a time. */
+/** Queries a device for its state. The queries run one after the other, since a server runs only a few at a time. */
 async function ask(node, signal) {
   const rows = async (statement) => (await runOn(node, statement, signal)).items.map(asObject);
   const at = Date.now();
@@ -61,10 +64,13 @@ async function ask(node, signal) {
   return { info, sampledAt: asText(sample[0]?.timestamp), sizes, degradations, undelivered, findings, access: access[0], at };
 }
 
-/** The device's own report is no document of its app. */
+/** Returns the document counts by collection, without the device's own report, which is not the app's data. */
 const asCounts = (entries) => entries.filter(([name]) => name !== '__small_peer_info').map(([name, count]) => [asText(name), asNumber(count) ?? 0]);
 
-/** `sampledAt` is empty if the time is unknown, and undefined for counts that are as fresh as the answer. */
+/**
+ * Extracts the figures from a device's response. `sampledAt` is empty if the time is unknown, and undefined for counts
+ * that are as fresh as the response.
+ */
 function figuresOfAnswer({ info, sampledAt, sizes }) {
   const sampledSizes = [...info].map(([key, count]) => [/^collection_num_docs\[(.*)\]$/s.exec(key)?.[1], count]).filter(([name]) => name !== undefined);
   return {
@@ -96,19 +102,22 @@ function figuresOfReport(report) {
   };
 }
 
-/** `Sampled 5 minutes ago`; undefined for figures that are as fresh as the page says. */
+/**
+ * Returns a caption such as `Sampled 5 minutes ago`, or undefined for figures that are as fresh as the rest of the
+ * page.
+ */
 export function describeSample(figures) {
   if (figures?.sampledAt === undefined) return undefined;
   return figures.sampledAt ? `Sampled ${formatAge(figures.sampledAt)}` : 'Sampled at an unknown time';
 }
 
-/** A field that no source knows is undefined. */
+/** Merges the facts of the three sources. A field that no source knows is undefined. */
 function combine(node, mesh, observed, answered) {
   const { report } = observed;
   const access = observed.access ?? answered?.access;
   const reportedSubscriptions = report && asList(report.local_subscriptions).map((query) => ({ query }));
   const withObserver = (rows, peerKey) => (rows ?? []).map((row) => ({ ...row, observer: peerKey }));
-  // Both ends of a link report what goes wrong between them.
+  // Both ends of a link report its problems, so a finding may appear twice.
   const isObservedToo = ({ peer, cause }) => peer === mesh.self && observed.findings.some((finding) => finding.cause === cause);
   return {
     report,

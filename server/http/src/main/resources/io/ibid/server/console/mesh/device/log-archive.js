@@ -4,9 +4,12 @@ import { parse } from '../../json.js';
 import { asObject } from './facts.js';
 
 const RETRY_MS = 500;
-/** How every member that Java writes begins. A browser's decoder stops after one member, so the archive is split there. */
+/**
+ * The first bytes of every gzip member that Java writes. A browser's decoder stops after one member, so the archive is
+ * split at these bytes.
+ */
 const MEMBER_HEADER = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0];
-/** A device decides what its archive unpacks to. */
+/** Limits the unpacked size, because the archive comes from an untrusted device. */
 const MOST_BYTES_UNPACKED = 128 << 20;
 
 /** The server fetches an archive only after it has seen its token, so a 404 means "not yet". */

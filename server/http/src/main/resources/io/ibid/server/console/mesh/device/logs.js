@@ -16,7 +16,7 @@ const MOST_LINES_SHOWN = 500;
 const LEVELS = ['DEBUG', 'INFO', 'WARNING', 'ERROR'];
 const LEVEL_OPTIONS = ['All levels', 'Info and above', 'Warnings and errors', 'Errors'].map((label, index) => ({ label, value: LEVELS[index] }));
 
-/** A line that a crash has torn has no level, and is not hidden as a detail. */
+/** Returns a line's level. A line that a crash has torn has none, and counts as INFO, so that it is not hidden. */
 const levelOf = ({ level }) => (LEVELS.includes(level) ? level : level === undefined ? 'INFO' : 'DEBUG');
 
 function LogLine({ line }) {

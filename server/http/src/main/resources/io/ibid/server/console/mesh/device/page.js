@@ -17,7 +17,7 @@ const TABS = [
 
 const BACK = html`<${Button} icon="arrow-left" href=${href(['mesh'])}>Mesh<//>`;
 
-/** Says how fresh the device's own figures are. */
+/** Returns a caption that states how fresh the device's own figures are. */
 function describeSource(node, facts) {
   if (node.status === 'self') return 'Live';
   if (facts?.answeredAt) return `Answered ${formatAge(facts.answeredAt)}`;

@@ -1,4 +1,4 @@
-// The cards of a device's page that say what is wrong.
+// The cards that show a device's problems.
 import { formatTime, plural } from '../../format.js';
 import { html } from '../../html.js';
 import { Card, Icon, JsonValue, Notice, Properties, Table } from '../../ui/index.js';
@@ -20,7 +20,7 @@ export const Unknown = () => html`<p class="muted">Not known here. The device ha
 
 const AllClear = ({ children }) => html`<p class="device-clear"><${Icon} name="check" />${children}</p>`;
 
-/** What `ibid doctor` would print. A finding is worded by its observer, which may be the device itself. */
+/** The findings that `ibid doctor` would print. Each is worded by its observer, which may be the device itself. */
 export function Findings({ mesh, node, facts: { findings, answeredAt } }) {
   const finding = ({ observer, message, remedy }) => html`
     <${Notice} tone="warning" title=${asText(message)}>

@@ -33,7 +33,7 @@ export function RemoteQuery({ node }) {
     async (signal) => {
       if (!submitted) return null;
       const { verb, projection } = new Statement(submitted.statement);
-      // A remote peer rejects a write, but the process that serves the console would run it without a question.
+      // A remote peer rejects a write, but the process that serves the console would run it without confirmation.
       if (verb !== 'SELECT') throw new Error('Only a SELECT can run here. The Query view writes.');
       const startedMs = performance.now();
       return { ...(await runOn(node, submitted.statement, signal)), projection, elapsedMs: performance.now() - startedMs };

@@ -1,6 +1,6 @@
 import { execute, request } from '../../api.js';
 
-/** Why no statement can run on this node from here, or undefined if one can. */
+/** Returns why no statement can run on this node from here, or undefined if one can. */
 export function whyUnreachable(node) {
   if (node.status === 'offline') return 'This device is offline, so it cannot be asked now.';
   if (node.role === 'server' && node.status !== 'self') return 'A server answers no remote queries. Open its own console instead.';
