@@ -559,6 +559,28 @@ class RestoredServerTest {
     }
 
     @Test
+    void a_neighbours_change_that_the_next_user_may_not_pass_on_is_no_loss() {
+        shop.lab.write(shop.till, t -> Lab.set(t, "orders", "1", "table", 7));
+        shop.lab.run(500);
+        SimulatedPeer kitchen = shop.fixture.device(Permissions.ALL);
+        shop.lab.subscribe(kitchen, OPEN);
+        shop.disconnect();
+        shop.logIn("b", "{\"read\": {\"everything\": true}}");
+        shop.fixture.connect(kitchen, shop.server);
+        shop.lab.run(3_000);
+        shop.fixture.disconnect(kitchen, shop.server);
+        shop.lab.write(kitchen, t -> Lab.set(t, "orders", "1", "note", "cooking"));
+        shop.fixture.connect(kitchen, shop.till);
+        shop.lab.run(3_000);
+        assertThat(Lab.field(shop.till, "orders", "1", "note")).isEqualTo("cooking");
+
+        shop.connect();
+
+        assertListed();
+        assertThat(database(shop.till).sync().peers().setAside().byPeer()).isEmpty();
+    }
+
+    @Test
     void a_login_that_may_neither_read_nor_write_them_lists_the_lost_changes_on_the_device() {
         shop.finish("in the backup");
         shop.backUp();

@@ -145,14 +145,12 @@ final class SendStream {
             return;
         }
         RelayPolicy.Offer offer;
+        VersionVector earlierWork;
         try (Published snapshot = context.published()) {
             offer = relay.offer(snapshot, record);
-            if (offer.sendsStored()
-                    && relay.isForbidden(record.key())
-                    && OwnChanges.areOfEarlierUsers(snapshot.image(), record)) {
-                // A refused document does not stay set aside in this case, so only the tag makes a wider login send it.
-                context.tags().include(record.key().collection());
-            }
+            earlierWork = offer.sendsStored() && relay.isForbidden(record.key())
+                    ? workOfEarlierUsers(snapshot, record)
+                    : null;
         }
         if (offer.signedForm() != null) {
             writeDelta(
@@ -161,7 +159,12 @@ final class SendStream {
                     isDigest,
                     offer.signature());
         }
-        if (offer.sendsStored()) {
+        if (earlierWork != null) {
+            // The server refuses this digest only if it has lost that work. The tag makes a wider login send the
+            // document.
+            context.tags().include(record.key().collection());
+            writeDigest(record, earlierWork);
+        } else if (offer.sendsStored()) {
             write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : RelayPolicy.UNSIGNED);
             if (record.isTombstone() && relay.isForbidden(record.key())) {
                 onForbiddenDeletion(record);
@@ -171,6 +174,15 @@ final class SendStream {
             context.statistics().countUnsigned(record.key());
             context.setAside().clearUnlessRetained(record.key());
         }
+    }
+
+    /** Returns this store's events in the document, if earlier users have delivered them all to this server; else null. */
+    private @Nullable VersionVector workOfEarlierUsers(Published snapshot, Record record) {
+        return context.remote().isServer()
+                        && !record.isTombstone()
+                        && OwnChanges.areOfEarlierUsers(snapshot.image(), record)
+                ? new OwnChanges(snapshot, context.host().deliveries()).versionToDeliver(record)
+                : null;
     }
 
     /**
