@@ -24,4 +24,8 @@ public enum DittoWriteStrategy {
     String clause() {
         return clause;
     }
+
+    boolean updatesExisting() {
+        return this == Merge || this == UpdateDifferentValues;
+    }
 }

@@ -90,7 +90,10 @@ final class DocumentEdit {
         List<String> names = names(path);
         if (last instanceof String key && holder instanceof Map<?, ?> map) {
             map.remove(key);
-        } else if (last instanceof Integer place && holder instanceof List<?> list && place < list.size()) {
+        } else if (last instanceof Integer place
+                && holder instanceof List<?> list
+                && place >= 0
+                && place < list.size()) {
             list.remove((int) place);
         } else {
             return;

@@ -24,41 +24,43 @@ final class Writes {
     static DittoDocumentId upsert(
             Runner runner, String collection, Map<String, ?> document, DittoWriteStrategy strategy) {
         List<List<String>> counters = new ArrayList<>();
-        Map<String, @Nullable Object> content = withoutCounters(document, List.of(), counters);
+        Map<?, ?> content = withoutCounters(document, List.of(), counters);
         Value.Struct arguments = Value.Struct.builder()
                 .put("document", PlainContent.value(content))
                 .build();
         String insert = "INSERT INTO " + LegacySelection.name(collection) + " " + strategy.clause();
-        return counters.isEmpty()
-                ? inserted(runner, insert, arguments)
-                : runner.together(transaction -> {
-                    DittoDocumentId id = inserted(transaction, insert, arguments);
-                    counters.forEach(path -> add(transaction, collection, id, new Change.Addition(path, 0)));
-                    return id;
-                });
+        if (counters.isEmpty()) {
+            return upsertedId(runner.run(insert, arguments).ids(), arguments);
+        }
+        return runner.together(transaction -> {
+            List<Value> written = transaction.run(insert, arguments).ids();
+            DittoDocumentId id = upsertedId(written, arguments);
+            if (!written.isEmpty() || strategy.updatesExisting()) {
+                counters.forEach(path -> add(transaction, collection, id, new Change.Addition(path, 0)));
+            }
+            return id;
+        });
     }
 
-    private static DittoDocumentId inserted(Runner runner, String insert, Value.Struct arguments) {
-        List<Value> ids = runner.run(insert, arguments).ids();
+    private static DittoDocumentId upsertedId(List<Value> ids, Value.Struct arguments) {
         // No id is returned for an existing document that stays unchanged, but then the given document has one.
         return ids.isEmpty()
                 ? DittoDocumentId.of((Value.Struct) arguments.get("document"))
                 : new DittoDocumentId(ids.getFirst());
     }
 
-    private static Map<String, @Nullable Object> withoutCounters(
-            Map<String, ?> document, List<String> prefix, List<List<String>> counters) {
-        Map<String, @Nullable Object> content = LinkedHashMap.newLinkedHashMap(document.size());
-        document.forEach((name, value) -> {
+    private static Map<?, ?> withoutCounters(Map<?, ?> document, List<String> prefix, List<List<String>> counters) {
+        Map<@Nullable Object, @Nullable Object> content = LinkedHashMap.newLinkedHashMap(document.size());
+        document.forEach((key, value) -> {
+            if (!(key instanceof String name)) {
+                content.put(key, value); // the conversion of the content rejects this key
+                return;
+            }
             List<String> path = new ArrayList<>(prefix);
             path.add(name);
             switch (value) {
                 case DittoCounter counter -> counters.add(path);
-                case Map<?, ?> map -> {
-                    @SuppressWarnings("unchecked") // other keys are refused with the rest of the content
-                    Map<String, ?> inner = (Map<String, ?>) map;
-                    content.put(name, withoutCounters(inner, path, counters));
-                }
+                case Map<?, ?> map -> content.put(name, withoutCounters(map, path, counters));
                 case null, default -> content.put(name, value);
             }
         });

@@ -65,6 +65,36 @@ class CollectionTest {
     }
 
     @Test
+    void an_insert_if_absent_creates_counters_only_in_a_new_document() {
+        for (DittoWriteStrategy strategy :
+                List.of(DittoWriteStrategy.InsertIfAbsent, DittoWriteStrategy.InsertDefaultIfAbsent)) {
+            String id = strategy.name();
+            cars.upsert(Map.of("_id", id, "color", "red", "views", new DittoCounter()), strategy);
+            cars.upsert(Map.of("_id", id, "color", new DittoCounter(), "likes", new DittoCounter()), strategy);
+
+            assertThat(car(id)).containsOnly(entry("_id", id), entry("color", "red"), entry("views", 0.0));
+        }
+    }
+
+    @Test
+    void a_nested_key_that_is_not_a_string_is_rejected() {
+        assertThatThrownBy(() -> cars.upsert(Map.of("_id", 1, "seats", Map.of(7, "free"))))
+                .isInstanceOf(DittoException.StoreException.class)
+                .hasMessageContaining("key");
+    }
+
+    @Test
+    void removing_an_index_outside_a_list_changes_nothing() {
+        cars.upsert(Map.of("_id", 1, "tags", List.of("old")));
+        cars.findById(1).update(car -> {
+            car.get("tags").get(-1).remove();
+            car.get("tags").get(1).remove();
+        });
+
+        assertThat(car(1)).containsEntry("tags", List.of("old"));
+    }
+
+    @Test
     void documents_are_found_sorted_and_cut() {
         for (int i = 0; i < 10; i++) {
             cars.upsert(Map.of("_id", i, "color", i % 2 == 0 ? "red" : "blue", "owner", Map.of("age", 9 - i / 3)));

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +28,6 @@ public final class Watches implements AutoCloseable {
     private final Stages stages;
     private final ScheduledThreadPoolExecutor ticks;
     private final Set<Watch<?>> watches = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
 
     public Watches(String name, Stages stages) {
         this.stages = stages;
@@ -54,13 +54,13 @@ public final class Watches implements AutoCloseable {
 
     private <T> Handle start(long everyMs, Watch<T> watch) {
         watches.add(watch);
-        if (closed) {
-            watch.cancel();
-        } else {
-            watch.timer = ticks.scheduleWithFixedDelay(watch::look, 0, everyMs, TimeUnit.MILLISECONDS)::cancel;
-            if (watch.cancelled.get()) {
-                watch.timer.cancel(false);
-            }
+        try {
+            watch.timer = ticks.scheduleWithFixedDelay(watch::schedulePoll, 0, everyMs, TimeUnit.MILLISECONDS)::cancel;
+        } catch (RejectedExecutionException closed) {
+            watch.complete();
+        }
+        if (watch.cancelled.get()) {
+            watch.timer.cancel(false);
         }
         return watch;
     }
@@ -111,15 +111,9 @@ public final class Watches implements AutoCloseable {
     /** Cancels all watches, and completes their streams. */
     @Override
     public void close() {
-        closed = true;
-        for (Watch<?> watch : watches) {
-            boolean wasActive = !watch.cancelled.get();
-            watch.cancel();
-            if (wasActive) {
-                watch.ended.run();
-            }
-        }
+        // The timer stops first, so that a watch that the loop misses is rejected in start().
         ticks.shutdownNow();
+        watches.forEach(Watch::complete);
     }
 
     /** Cancels a scheduled poll. */
@@ -143,9 +137,9 @@ public final class Watches implements AutoCloseable {
             this.wants = wants;
         }
 
-        private void look() {
+        private void schedulePoll() {
             if (!cancelled.get() && wants.get() && busy.compareAndSet(false, true)) {
-                stages.callback(this::tell);
+                stages.callback(this::poll);
             }
         }
 
@@ -164,14 +158,14 @@ public final class Watches implements AutoCloseable {
             }
         }
 
-        private void tell() {
+        private void poll() {
             try {
                 T now = stateUnlessCancelled();
                 if (now != null && !now.equals(last) && !cancelled.get()) {
                     last = now;
                     listener.changed(now);
                 }
-            } catch (Throwable e) { // the application's code; its handler sees it, and the watch lives on
+            } catch (Throwable e) { // thrown by the application's code, so the watch continues
                 LOG.error("A listener failed", e);
                 Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
                 if (handler != null) {
@@ -184,10 +178,24 @@ public final class Watches implements AutoCloseable {
 
         @Override
         public void cancel() {
-            if (cancelled.compareAndSet(false, true)) {
-                watches.remove(this);
-                timer.cancel(false);
+            stop();
+        }
+
+        /** Cancels the watch, and completes its stream unless it was already cancelled. */
+        private void complete() {
+            if (stop()) {
+                ended.run();
             }
+        }
+
+        /** Returns whether this call stopped the watch. */
+        private boolean stop() {
+            if (!cancelled.compareAndSet(false, true)) {
+                return false;
+            }
+            watches.remove(this);
+            timer.cancel(false);
+            return true;
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -21,5 +22,39 @@ class WatchesTest {
         }
 
         assertThat(states).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void a_stream_that_is_subscribed_after_the_close_completes() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        try (Stages stages = new Stages("test", IllegalStateException::new)) {
+            Watches watches = new Watches("test", stages);
+            Flow.Publisher<String> states = watches.publisher(1, () -> "state");
+            watches.close();
+
+            states.subscribe(new Flow.Subscriber<>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                    subscription.request(1);
+                }
+
+                @Override
+                public void onNext(String state) {
+                    events.add(state);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    events.add(failure.toString());
+                }
+
+                @Override
+                public void onComplete() {
+                    events.add("completed");
+                }
+            });
+        }
+
+        assertThat(events).containsExactly("completed");
     }
 }
