@@ -2,7 +2,7 @@ import type { Connection, Watch } from './connection.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
 
-/** A content crosses to the worker in chunks, so that neither thread is held up for long. */
+/** Attachment data is sent to the worker in chunks, so that neither thread is blocked for long. */
 export const CHUNK_BYTES = 256 * 1024;
 
 /** Reads the chunk at an offset, which is empty at the end. An offset may be read again. */
@@ -12,12 +12,15 @@ const unreachable = new FinalizationRegistry<Pin>((pin) => pin.release());
 
 const restoring = new WeakMap<Connection, Promise<unknown>>();
 
-/** Settles once the contents that were found lost are stored again. A write waits for that, since it may have their tokens. */
+/**
+ * Settles once the blobs that were found lost are stored again. A write waits for that, since it may contain their
+ * tokens.
+ */
 export function contentsRestored(connection: Connection): Promise<unknown> | undefined {
   return restoring.get(connection);
 }
 
-/** Keeps a content from the engine's garbage collection, also with a new leader, and reads it. */
+/** Protects a blob from the engine's garbage collection, also with a new leader, and reads it. */
 export class Pin {
   readonly id: string;
   readonly length: number;
@@ -26,7 +29,7 @@ export class Pin {
   readonly #wasAdded: boolean;
   #watch: Promise<Watch>;
 
-  /** @param source stores the content again if another tab has collected it while this one was frozen */
+  /** @param source stores the blob again if another tab has collected it while this one was frozen */
   constructor(connection: Connection, id: string, length: number, wasAdded: boolean, source?: ChunkSource) {
     this.id = id;
     this.length = length;
@@ -84,9 +87,9 @@ export class Pin {
 }
 
 /**
- * Stores a content durably. It starts over if the leader changes meanwhile.
+ * Stores a blob durably. The upload restarts if the leader changes meanwhile.
  *
- * @param pin called while the upload still pins the content
+ * @param pin called while the upload still pins the blob
  */
 export async function upload<T>(
   connection: Connection,

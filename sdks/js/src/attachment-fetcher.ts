@@ -16,7 +16,9 @@ export type AttachmentFetchHandler = (event: AttachmentFetchEvent) => unknown;
 
 type EngineEvent = { type: 'Completed' } | AttachmentFetchEventProgress | AttachmentFetchEventDeleted;
 
-/** A fetch, which waits for its content however long the device is offline. Await it to get the attachment. */
+/**
+ * A fetch, which waits for the attachment's data however long the device is offline. Await it to get the attachment.
+ */
 export class AttachmentFetcher implements PromiseLike<Attachment> {
   /** Rejects if the fetch fails or is stopped, or the attachment is deleted. */
   readonly attachment: Promise<Attachment>;

@@ -9,19 +9,22 @@ type Bytes = ReturnType<Uint8Array['slice']>;
 
 export type AttachmentMetadata = Record<string, string>;
 
-/** What a document holds in place of an attachment's content. */
+/** The reference that a document holds in place of an attachment's data. */
 export interface AttachmentToken {
   id: string;
   len: number | bigint;
   metadata?: AttachmentMetadata;
 }
 
-/** The content of a new attachment. A string is the path of a file, in Node. */
+/** The data of a new attachment. A string is the path of a file, in Node. */
 export type AttachmentSource = string | ArrayBufferView | ArrayBuffer | Blob;
 
-/** A content that is on this device, and stays until this object is closed or unreachable. As an argument of a statement, it is its token. */
+/**
+ * An attachment whose data is on this device, and stays until this object is closed or unreachable. As an argument of a
+ * statement, it stands for its token.
+ */
 export class Attachment implements AttachmentToken {
-  /** A hash of the content. */
+  /** A hash of the data. */
   readonly id: string;
   /** The size in bytes. */
   readonly len: number;
@@ -37,7 +40,7 @@ export class Attachment implements AttachmentToken {
     pin.releaseWith(this);
   }
 
-  /** The whole content. */
+  /** Reads all the data. */
   async data(): Promise<Bytes> {
     const data = new Uint8Array(this.len);
     let offset = 0;
@@ -48,14 +51,14 @@ export class Attachment implements AttachmentToken {
     return data;
   }
 
-  /** The content in pieces, for one that is too large for memory. */
+  /** Reads the data in chunks, for an attachment that is too large for memory. */
   async *chunks(): AsyncGenerator<Uint8Array> {
     for (let offset = 0; offset < this.len; offset += CHUNK_BYTES) {
       yield await this.#pin.read(offset);
     }
   }
 
-  /** In Node, writes the content to a new file. A failure leaves no file behind. */
+  /** In Node, writes the data to a new file. A failure leaves no file behind. */
   async copyToPath(path: string): Promise<void> {
     const fs = nodeFiles('Attachment.copyToPath').promises;
     try {
@@ -71,7 +74,7 @@ export class Attachment implements AttachmentToken {
     }
   }
 
-  /** Lets the device delete the content once no document refers to it. This object then reads nothing. */
+  /** Lets the device delete the data once no document refers to it. This object can no longer be read. */
   close(): void {
     this.#pin.release();
   }

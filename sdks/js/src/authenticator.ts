@@ -12,7 +12,7 @@ export type AuthenticationStatus = { isAuthenticated: boolean; userID: string | 
 /** `clientInfo` is the provider's JSON for the app, which a failed login may have too. */
 export type LoginResult = { clientInfo: string | null; error: DittoError | null };
 
-/** Is expected to log in. `timeUntilExpiration` is in seconds, and 0 while nobody is logged in. */
+/** A handler that is expected to log in. `timeUntilExpiration` is in seconds, and 0 while no user is logged in. */
 export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration: number) => unknown;
 
 /** `logoutMs` is the time of the last logout in any tab. */
@@ -76,8 +76,8 @@ export class Authenticator {
   }
 
   /**
-   * Sets the handler, at once. While sync is active it is called every 5 s until somebody is logged in, and again at half
-   * of the login's lifetime. Of several tabs, one is asked.
+   * Sets the handler, at once. While sync is active it is called every 5 s until a user is logged in, and again at half
+   * of the login's lifetime. With several tabs, only one tab's handler is called.
    */
   async setExpirationHandler(handler: AuthenticationExpirationHandler | null): Promise<void> {
     if (handler != null && typeof handler !== 'function') {
@@ -87,7 +87,10 @@ export class Authenticator {
     this.followSync();
   }
 
-  /** Resolves once statements see only what this user may see. A rejected token or an unreachable server is the result's `error`. */
+  /**
+   * Logs in, and resolves once statements see only the documents that this user may see. A rejected token or an
+   * unreachable server is the result's `error`.
+   */
   async login(token: string, provider: string): Promise<LoginResult> {
     this.#requireServer('log in');
     if (typeof token !== 'string' || typeof provider !== 'string') {

@@ -117,7 +117,7 @@ export class CborWriter {
     }
   }
 
-  /** Writes an item's first byte, and makes room for the rest of its head. */
+  /** Writes an item's first byte, and reserves space for the rest of its head. */
   #byte(value: number): void {
     this.#reserve(MAX_HEAD_BYTES);
     this.#bytes[this.#length++] = value;

@@ -8,7 +8,7 @@ const OPTIONS = {
   typeEncoders: { number: (value: number) => (Object.is(value, -0) ? NEGATIVE_ZERO : null) },
 };
 
-/** Encodes plain data. What comes from an app goes through `encodeArguments`, which checks it. */
+/** Encodes plain data. Values from an app go through `encodeArguments`, which checks them. */
 export function encode(value: unknown): Uint8Array {
   return cborg.encode(value, OPTIONS);
 }

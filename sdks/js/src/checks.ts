@@ -1,17 +1,19 @@
 // Checks of the arguments that an application passes. Plain JavaScript has no compiler to catch a wrong type.
 import { DittoError, type ErrorCode } from './errors.ts';
 
-/** Such as `Object`, `Map` or `Null`. Unlike `instanceof`, this knows the objects of another frame. */
+/**
+ * Returns a name such as `Object`, `Map` or `Null`. Unlike `instanceof`, this recognizes the objects of another frame.
+ */
 export function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 
-/** False for a `Map` too, whose entries a copy would drop. */
+/** Returns whether the value is a plain object. A `Map` is not, because a copy would drop its entries. */
 export function isObject(value: unknown): value is object {
   return kindOf(value) === 'Object';
 }
 
-/** Whether the value is a string that is not blank, and that UTF-8 can hold. */
+/** Returns whether the value is a string that is not blank, and that UTF-8 can encode. */
 export function isFilledString(value: unknown): boolean {
   return typeof value === 'string' && value.trim() !== '' && value.isWellFormed();
 }

@@ -29,7 +29,7 @@ export interface DittoConfigOptions {
   systemParameters?: SystemParameters;
 }
 
-/** What `Ditto.open` needs. */
+/** The configuration for `Ditto.open`. */
 export class DittoConfig {
   static readonly DEFAULT_DATABASE_ID: string = '00000000-0000-0000-0000-000000000000';
 

@@ -8,7 +8,10 @@ export interface Watch {
   cancel(): void;
 }
 
-/** Makes the arguments of a call each time that it is sent. `isRetry` is whether an earlier copy may have reached a leader. */
+/**
+ * Creates the arguments of a call each time that it is sent. `isRetry` is whether an earlier copy may have reached a
+ * leader.
+ */
 export type FreshArguments = (isRetry: boolean) => object;
 
 /**
@@ -19,7 +22,8 @@ export type FreshArguments = (isRetry: boolean) => object;
  */
 export interface Connection {
   /**
-   * Makes a call with one reply, before which `onPart` may get events. A new leader gets an unanswered request again, with the same client and id.
+   * Makes a call with one reply, before which `onPart` may get events. A new leader gets a pending request again, with
+   * the same client and id.
    */
   request<T>(method: string, args?: object | FreshArguments, onPart?: (part: never) => void): Promise<T>;
   /** Makes a call with events. A new leader gets it again. An error ends it. Throws if the connection is closed. */
@@ -29,6 +33,6 @@ export interface Connection {
     onEvent: (event: T) => void,
     onError: (error: DittoError) => void,
   ): Watch;
-  /** Waits for the unanswered requests, and ends all watches. */
+  /** Waits for the pending requests, and ends all watches. */
   close(): Promise<void>;
 }

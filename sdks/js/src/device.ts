@@ -6,7 +6,7 @@ import { logFailure } from './logger.ts';
 // biome-ignore lint/suspicious/noExplicitAny: apps read metadata without a cast, as in Ditto's API
 export type Metadata = Record<string, any>;
 
-/** How servers and their operators see this runtime. */
+/** The description of this runtime that servers and their operators see. */
 export interface Machine {
   name: string;
   os: string;

@@ -65,7 +65,7 @@ export const ERROR_CODES = Object.freeze({
 
 export type ErrorCode = keyof typeof ERROR_CODES;
 
-/** An operation failed. The message names the thing; `code` is stable and made for programs. */
+/** An operation failed. The message is for people, and `code` is a stable identifier for programs. */
 export class DittoError extends Error {
   override name = 'DittoError';
   readonly code: ErrorCode;
@@ -86,13 +86,13 @@ const RENAMED = new Map<string, ErrorCode>([
   ['validation/not-a-dictionary', 'validation/not-an-object'],
 ]);
 
-/** The error for a failure that the engine reports. */
+/** Returns the error for a failure that the engine reports. */
 export function engineError(code: string, message: string): DittoError {
   const known = RENAMED.get(code) ?? (Object.hasOwn(ERROR_CODES, code) ? (code as ErrorCode) : undefined);
   return known ? new DittoError(known, message) : new DittoError('unknown', message, { code });
 }
 
-/** The message of anything that was thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(thrown: unknown): string {
   try {
     return String((thrown as Error | undefined)?.message ?? thrown);

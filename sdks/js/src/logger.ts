@@ -103,7 +103,9 @@ export class Logger {
   }
 }
 
-/** Runs a handler of the application. What it throws or rejects with is logged, so that it cannot stop other handlers. */
+/**
+ * Runs a handler of the application. Its exceptions and rejections are logged, so that it cannot stop other handlers.
+ */
 export function callHandler(name: string, handler: () => unknown): void {
   catchAll(handler, (thrown) => Logger.error(`${name} failed: ${traceOf(thrown)}`));
 }
@@ -119,14 +121,14 @@ function catchAll(action: () => unknown, onError: (thrown: unknown) => void): vo
   }
 }
 
-/** The message and the stack. Only in V8 does the stack begin with the message. */
+/** Returns the message and the stack. Only in V8 does the stack begin with the message. */
 function traceOf(thrown: unknown): string {
   const message = messageOf(thrown);
   const stack = String((thrown as Error | undefined)?.stack ?? message);
   return stack.includes(message) ? stack : `${message}\n${stack}`;
 }
 
-/** For the failure of a call that nobody awaits. */
+/** Returns a function that logs the failure of a call that is not awaited. */
 export function logFailure(operation: string): (error: DittoError) => void {
   return (error) =>
     Logger.log(error.code === 'store/closed' ? 'Debug' : 'Error', `${operation} failed: ${error.message}`);

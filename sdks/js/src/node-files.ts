@@ -16,7 +16,7 @@ const CODES: Record<string, ErrorCode> = {
   EPERM: 'io/permission-denied',
 };
 
-/** The error for a failed call of `fs`. */
+/** Returns the error for a failed call of `fs`. */
 export function fileError(operation: string, cause: unknown, codes = CODES): DittoError {
   if (cause instanceof DittoError) {
     return cause;

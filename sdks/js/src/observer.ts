@@ -7,7 +7,7 @@ export class Observer {
     this.#onStop = onStop;
   }
 
-  /** The handler is not called again. */
+  /** Stops the observer, so that the handler is not called again. */
   stop(): void {
     const onStop = this.#onStop;
     this.#onStop = undefined;

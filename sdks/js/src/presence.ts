@@ -21,9 +21,9 @@ export type Peer = {
   dittoSdkVersion?: string;
   isCompatible?: boolean;
   isConnectedToDittoServer: boolean;
-  /** What the peer's app has set. */
+  /** The metadata that the peer's app has set. */
   peerMetadata: Metadata;
-  /** What the identity provider has put into the peer's login. */
+  /** The metadata that the identity provider has put into the peer's login. */
   identityServiceMetadata: Metadata;
   connections: Connection[];
 };
@@ -33,7 +33,7 @@ export type PresenceGraph = { localPeer: Peer; remotePeers: Peer[] };
 
 const MAX_METADATA_BYTES = 4096;
 
-/** Shows who is connected, and describes this device to others. All tabs of a database are one peer. */
+/** Shows which peers are connected, and describes this device to others. All tabs of a database are one peer. */
 export class Presence {
   readonly ditto: Ditto;
   readonly #connection: EngineConnection;

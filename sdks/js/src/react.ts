@@ -88,7 +88,7 @@ export function useSubscription(query: string, args?: DQLQueryArguments): { read
   return { error };
 }
 
-/** The live presence graph. Its `localPeer.isConnectedToDittoServer` tells whether the app is online. */
+/** The live presence graph. Its `localPeer.isConnectedToDittoServer` shows whether the app is online. */
 export function usePresence(): PresenceGraph {
   const ditto = useDitto();
   const graph = useSource<PresenceGraph>(ditto, '', (publish) => {
@@ -100,7 +100,10 @@ export function usePresence(): PresenceGraph {
 
 type Registration = { cancel(): void } | undefined;
 
-/** What a source has published last. A new owner or key starts it again, and no render sees a value of the former one. */
+/**
+ * Returns the latest value of a source. A new owner or key restarts the source, and no render sees a value of the
+ * former one.
+ */
 function useSource<T>(
   owner: unknown,
   key: string,

@@ -7,7 +7,7 @@ import { logFailure } from './logger.ts';
 
 const MAX_METADATA_BYTES = 128 * 1024;
 
-/** What this device reports to its server: one document in `__small_peer_info`, which the console shows. */
+/** The report that this device sends to its server: one document in `__small_peer_info`, which the console shows. */
 export class SmallPeerInfo {
   readonly #ditto: Ditto;
   readonly #connection: Connection;

@@ -5,7 +5,7 @@ export interface StorageStatus {
   kind: 'opfs' | 'files' | 'memory';
   /** False if the browser may delete the database when it runs short of space. */
   isPersistent: boolean;
-  /** What the database takes of the disk or the quota, with the space that it reserves for `EVICT`. */
+  /** The space that the database uses of the disk or the quota, including the space that it reserves for `EVICT`. */
   usedBytes: number;
   /** The part for documents, indexes and small attachments. */
   storeBytes: number;

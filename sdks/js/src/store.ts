@@ -109,7 +109,10 @@ export class Store implements QueryExecuting {
     return this.registerObserverWithSignalNext(query, signalling, args, onError);
   }
 
-  /** As {@link registerObserver}, but each further result waits until the handler has called `signalNext` or has thrown. */
+  /**
+   * Like {@link registerObserver}, but each further result waits until the handler has called `signalNext` or has
+   * thrown.
+   */
   registerObserverWithSignalNext<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
     query: string,
     handler: StoreObservationHandlerWithSignalNext<T>,
@@ -160,13 +163,16 @@ export class Store implements QueryExecuting {
     }
   }
 
-  /** Stores a content durably. Pass the result as an argument of a statement, to put its token into a document. */
+  /**
+   * Stores an attachment's data durably. Pass the result as an argument of a statement, to put its token into a
+   * document.
+   */
   async newAttachment(content: AttachmentSource, metadata?: AttachmentMetadata): Promise<Attachment> {
     this.#requireOpen();
     return createAttachment(this.#connection, content, metadata);
   }
 
-  /** Gets the content for a token of a document, from this device or else from the server. */
+  /** Fetches the attachment for a token of a document, from this device or else from the server. */
   fetchAttachment(token: AttachmentToken, handler?: AttachmentFetchHandler): AttachmentFetcher {
     this.#requireOpen();
     return new AttachmentFetcher(this.#connection, this.#fetchers, token, handler);
@@ -205,7 +211,10 @@ export class Store implements QueryExecuting {
   }
 }
 
-/** Holds a copy of what ALTER SYSTEM has set. It must be the connection's first call, so that a new leader has the scopes before it syncs. */
+/**
+ * Keeps a copy of the settings that ALTER SYSTEM has made. It must be the connection's first call, so that a new leader
+ * has the scopes before it syncs.
+ */
 function keepSettings(connection: Connection): void {
   let changes: Uint8Array | undefined;
   connection.watch<Uint8Array>(

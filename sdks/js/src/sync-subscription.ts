@@ -61,7 +61,7 @@ export class SyncSubscription {
     return !this.#active.has(this);
   }
 
-  /** The documents that have arrived stay. */
+  /** Cancels the subscription. The documents that have arrived stay. */
   cancel(): void {
     this.#active.delete(this);
     this.#watch.cancel();

@@ -71,7 +71,7 @@ export class Sync {
     }
   }
 
-  /** Subscriptions stay registered, and the store keeps working. */
+  /** Stops sync. Subscriptions stay registered, and the store keeps working. */
   stop(): void {
     this.#started?.cancel();
     this.#started = undefined;
@@ -98,14 +98,14 @@ export class Sync {
   }
 
   /**
-   * Resolves when a server has stored everything up to the `commitID` of a result, with the contents of attachments. It keeps
+   * Resolves when a server has stored everything up to the `commitID` of a result, including attachment data. It keeps
    * waiting while the device is offline; `AbortSignal.timeout` limits that.
    */
   whenSyncedToServer(commitID: bigint | number | undefined, options?: { signal?: AbortSignal }): Promise<void> {
     return this.#whenArrived(commitID, null, options?.signal);
   }
 
-  /** As {@link whenSyncedToServer}, for one peer of the presence graph. */
+  /** Like {@link whenSyncedToServer}, for one peer of the presence graph. */
   async whenSynced(
     commitID: bigint | number | undefined,
     peerKey: string,

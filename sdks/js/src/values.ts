@@ -42,7 +42,7 @@ export function checkQuery(query: unknown): void {
   }
 }
 
-/** Unlike `instanceof`, this knows the objects of another frame. */
+/** Unlike `instanceof`, this recognizes the objects of another frame. */
 function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }

@@ -1,7 +1,7 @@
 /** A file in the cache of Vite's development server. The group is the server's base URL. */
 const IN_VITE_CACHE = /^(.*?)\/(?:@fs|node_modules)\/.*\/deps\/[^/]+$/;
 
-/** Where the package's file `name` is served. `bundled` is what a bundler has made of its URL. */
+/** Returns the URL of the package's file `name`. `bundled` is its URL as a bundler has rewritten it. */
 export async function locateAsset(name: string, bundled: URL): Promise<URL> {
   // Next.js substitutes an object whose `href` is only a path.
   const url = new URL(bundled.href, location.href);

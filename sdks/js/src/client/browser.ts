@@ -36,7 +36,9 @@ class BrowserWorker implements WorkerHandle {
     this.#worker?.terminate();
   }
 
-  /** A pong tells other tabs that the process runs. Only this page can end its worker, and so free the files for them. */
+  /**
+   * A pong shows other tabs that the process runs. Only this page can end its worker, and so free the files for them.
+   */
   #onPing(silentSeconds: number): void {
     if (silentSeconds < this.#start.maxSilenceSeconds) {
       this.#pings.postMessage({ type: 'pong' } satisfies PageProbe);

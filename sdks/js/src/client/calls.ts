@@ -23,8 +23,9 @@ interface Call {
 }
 
 /**
- * A call that stays unanswered through this many crashes may be their cause, and is not sent again. Requests go first, so
- * that a bad statement ends no observer. Other watches run no query of their own, or need not answer.
+ * A call that gets no response through this many crashes may be their cause, and is not sent again. Requests are
+ * dropped first, so that a bad statement ends no observer. Other watches run no query of their own, or need not
+ * respond.
  */
 function crashLimit(call: Call): number {
   if (call.isRequest) {
@@ -33,7 +34,7 @@ function crashLimit(call: Call): number {
   return call.method === 'store.observe' ? 8 : Number.POSITIVE_INFINITY;
 }
 
-/** A client's unanswered requests and its watches. Each new session gets all of them, in the order of their ids. */
+/** A client's pending requests and its watches. Each new session gets all of them, in the order of their ids. */
 export class PendingCalls {
   readonly #calls = new Map<number, Call>();
   readonly #onChange: () => void;
@@ -146,7 +147,7 @@ export class PendingCalls {
     this.#failWhere((call) => AWAITED_WATCHES.has(call.method), error);
   }
 
-  /** Drops the watches without telling them. */
+  /** Drops the watches without notifying them. */
   cancelWatches(): void {
     for (const [id, call] of this.#calls) {
       if (!call.isRequest) {

@@ -40,7 +40,7 @@ export class Client implements Connection {
   #hasOpened = false;
   #isReady = false;
   #isClosed = false;
-  /** Why requests fail at once for now. */
+  /** The error with which requests fail at once during an outage. */
   #outage: DittoError | undefined;
   #backoff = { delayMs: 0, at: 0 };
   #maxSilenceSeconds = FIRST_MAX_SILENCE_SECONDS;

@@ -8,20 +8,20 @@ export interface WorkerHandle {
   terminate(): Promise<void>;
 }
 
-/** What differs between a browser and Node on the side of the application. */
+/** The operations that differ between a browser and Node on the application's side. */
 export interface Platform {
   readonly name: 'browser' | 'node';
-  /** Why the engine cannot run here, if it cannot. */
+  /** Returns the reason why the engine cannot run here, if there is one. */
   obstacle(): string | undefined;
-  /** The one name of a directory, however the application spells it. */
+  /** Returns the canonical name of a directory. */
   resolve(directory: string): string;
   /** Reads the Wasm from a location, or else from the package. */
   readWasm(location?: string | URL | Request): Promise<Uint8Array<ArrayBuffer>>;
-  /** Loads what else `startWorker` needs. */
+  /** Loads the other files that `startWorker` needs. */
   prepare?(): Promise<void>;
   /** The death of the worker arrives as the message `crashed`. */
   startWorker(start: Start, receive: (message: ToPage) => void): WorkerHandle;
-  /** Reports when the browser stops running the page and when it goes on, until the signal aborts. */
+  /** Reports when the browser suspends and resumes the page, until the signal aborts. */
   observeLifecycle?(suspend: () => void, resume: () => void, signal: AbortSignal): void;
   /** Reports when any tab deletes the database, until the signal aborts. */
   observeDeletion?(name: DatabaseName, onDeletion: () => void, signal: AbortSignal): void;

@@ -47,7 +47,7 @@ export class Differ {
   }
 }
 
-/** How many items are equal at the start of both lists, and how many more at their ends. */
+/** Returns how many items are equal at the start of both lists, and how many more at their ends. */
 function equalEnds(old: readonly QueryResultItem[], items: readonly QueryResultItem[]): { start: number; end: number } {
   const shorter = Math.min(old.length, items.length);
   let start = 0;

@@ -78,7 +78,7 @@ export class StoreObserver<T = Untyped, S extends DQLQueryArguments = DQLQueryAr
     return this.#phase === 'cancelled';
   }
 
-  /** The handler is not called again. */
+  /** Cancels the observer, so that the handler is not called again. */
   cancel(): void {
     this.#phase = 'cancelled';
     this.#items = [];

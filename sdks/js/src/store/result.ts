@@ -65,7 +65,7 @@ export class QueryResultItem<T = Untyped> {
   }
 }
 
-/** What a statement returned. */
+/** The result of a statement. */
 export class QueryResult<T = Untyped> {
   readonly items: QueryResultItem<T>[];
   readonly #ids: Uint8Array | undefined;

@@ -5,7 +5,7 @@ export interface HostCrypto {
   hmac(key: Uint8Array, message: Uint8Array): Uint8Array;
   /** AES-256-GCM. The tag follows the ciphertext. */
   seal(key: Uint8Array, position: number, plain: Uint8Array): Uint8Array;
-  /** Null if the tag does not fit. */
+  /** Returns null if the tag does not match. */
   open(key: Uint8Array, position: number, sealed: Uint8Array): Uint8Array | null;
   /** A number of 32 bytes for P-256. */
   newPrivateKey(): Uint8Array;

@@ -1,10 +1,11 @@
 const CHECK_INTERVAL_MS = 1_000;
 
 /**
- * Calls `onDeleted` when the site's data is cleared, until `signal` aborts. Chromium goes on accepting writes to the deleted files, and OPFS has no
- * event for that. But it closes the connections of IndexedDB, so an empty database there gives the alarm. Polling covers the other cases.
+ * Calls `onDeleted` when the site's data is cleared, until `signal` aborts. Chromium continues to accept writes to the
+ * deleted files, and OPFS has no event for that. But it closes the connections of IndexedDB, so an empty database there
+ * detects the deletion. Polling covers the other cases.
  *
- * Returns a function that looks for the file now, and calls back unless it is deleted.
+ * Returns a function that checks for the file now, and calls back unless it is deleted.
  */
 export function watchDeletion(
   folder: FileSystemDirectoryHandle,

@@ -9,7 +9,7 @@ import { DirectoryLock, LOCK } from './lock-node.ts';
 
 const PLACE = 'ibid_place-';
 
-/** Locks a database's directory and opens its files. Creates what is absent. */
+/** Locks a database's directory and opens its files. Creates those that are missing. */
 export async function openDisk(path: string): Promise<Disk> {
   const handles: NodeFile[] = [];
   let lock: DirectoryLock | undefined;
@@ -71,7 +71,10 @@ function tryToOpenFiles(path: string, lock: DirectoryLock, handles: NodeFile[]):
   }
 }
 
-/** Nothing is written or confirmed unless the path still has these files, and nobody else has written them. */
+/**
+ * Opens the files. Nothing is written or confirmed unless the path still has these files, and no other process has
+ * written them.
+ */
 function openFiles(path: string, lock: DirectoryLock, handles: NodeFile[]): HostFiles {
   const check = () =>
     lock.confirm((wasLocked) => {

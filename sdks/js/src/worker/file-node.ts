@@ -5,7 +5,7 @@ import type { Handle } from './files.ts';
 const ZEROS = new Uint8Array(1 << 20);
 const SAMPLE_BYTES = 512;
 
-/** A file of a database in Node. It knows what it has written, so that it notices what other programs do to it. */
+/** A file of a database in Node. It remembers its own writes, so that it detects changes by other programs. */
 export class NodeFile implements Handle {
   readonly #path: string;
   readonly #file: number;

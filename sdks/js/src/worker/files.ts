@@ -23,9 +23,9 @@ export interface Handle {
   close(): void;
 }
 
-/** Tells a folder from its copies, as Java's `Residence`. */
+/** Distinguishes a folder from its copies, like Java's `Residence`. */
 export interface Residence {
-  /** Whether the folder has held a database before this opening, whatever its files hold now. */
+  /** Whether the folder has held a database before this opening, regardless of what its files hold now. */
   wasMarked?: boolean;
   isAt(mark: string): boolean;
   mark(): string;

@@ -8,7 +8,7 @@ export function failureOf(thrown: unknown): Failure {
   return { code: typeof code === 'string' ? code : 'internal', message: messageOf(thrown) };
 }
 
-/** The role of the worker that runs the engine. It serves its own page; `sessions` takes further clients. */
+/** The role of the worker that runs the engine. It serves its own page, and `sessions` accepts further clients. */
 export class Leader {
   /** Resolves when the database is open, and never if opening fails. */
   readonly sessions: Promise<Sessions>;

@@ -39,8 +39,8 @@ export class DirectoryLock {
   }
 
   /**
-   * Throws if another process may have taken the directory. A socket file that was removed is created again. `checkFiles` throws if the files have
-   * changed, and is told whether the lock has held since its last call.
+   * Throws if another process may have taken the directory. A socket file that was removed is created again.
+   * `checkFiles` throws if the files have changed, and its argument is whether the lock has held since its last call.
    */
   confirm(checkFiles: (wasLocked: boolean) => void): void {
     const removed = this.#hasSocketFile() ? undefined : this.#socketFile;
@@ -69,7 +69,7 @@ export class DirectoryLock {
     for (const release of this.#releases.splice(0).reverse()) release();
   }
 
-  /** Windows lets nobody remove the open file. Elsewhere the directory is locked too. */
+  /** On Windows, no process can remove the open file. Elsewhere the directory is locked too. */
   #lockWithFlag(): void {
     const exclusive = process.platform === 'win32' ? WINDOWS_EXLOCK : BSD_EXLOCK | fs.constants.O_NONBLOCK;
     if (process.platform !== 'win32') this.#hold(this.#path, fs.constants.O_RDONLY | exclusive);

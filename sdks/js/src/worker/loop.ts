@@ -1,12 +1,12 @@
 import { noteProgress } from './progress.ts';
 
-/** The part `loop` of the engine's host: clocks, randomness, and the alarm that gives the engine its turns. */
+/** The part `loop` of the engine's host: clocks, randomness, and the timer that runs the engine's event loop. */
 export interface LoopHost {
   wallMs(): number;
   monotonicMs(): number;
   random(length: number): Uint8Array;
   onWake(turn: () => void): void;
-  /** Asks for a turn after the delay. A turn that comes too early does no harm. */
+  /** Schedules a run of the event loop after the delay. A run that comes too early does no harm. */
   wakeAfter(delayMs: number): void;
 }
 

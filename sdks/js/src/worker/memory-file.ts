@@ -2,7 +2,7 @@ import type { Handle } from './files.ts';
 
 const CHUNK_BYTES = 64 << 10;
 
-/** A browser kills a tab that takes too much, so the database reports a full disk before. */
+/** A browser kills a tab that uses too much memory, so the database reports a full disk before that. */
 const BYTES_MAX = 1 << 30;
 
 /** A sparse file in memory. */

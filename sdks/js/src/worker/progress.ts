@@ -1,6 +1,6 @@
 /**
- * Tells a long task from a paused worker, neither of which answers messages. A working engine keeps calling its host: a
- * statement reads the clock, and a commit uses the files.
+ * Distinguishes a long task from a paused worker, neither of which responds to messages. A working engine keeps calling
+ * its host: a statement reads the clock, and a commit uses the files.
  */
 
 const REPORT_MS = 1_000;

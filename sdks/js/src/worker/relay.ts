@@ -12,7 +12,7 @@ const MAX_MISSED_HEARTBEATS = 20;
 /** A long task has phases that show no progress, such as a sort in memory. */
 const LONG_TASK_GRACE_HEARTBEATS = 60;
 
-/** What all tabs of a database must agree on. Keys appear only as digests. */
+/** The settings that all tabs of a database must agree on. Keys appear only as digests. */
 interface Terms {
   version: string;
   directory: string;
@@ -68,7 +68,7 @@ function conflict(leader: Terms, follower: Terms): Failure | undefined {
   return setting ? locked(`another value of config.${setting}`) : undefined;
 }
 
-/** The leader's end. It answers heartbeats at once, and admits followers when the database is open. */
+/** The leader's end. It responds to heartbeats at once, and admits followers when the database is open. */
 export function serveFollowers(leader: Join, opening: Promise<Sessions>): void {
   const channels = new Map<string, BroadcastChannel>();
   const probes = new BroadcastChannel(names.pageChannel(leader.worker));
@@ -158,7 +158,7 @@ export class Follower {
     this.#leaderPage.close();
   }
 
-  /** A silent leader gets no further heartbeats: it answers the queued ones when it runs again. */
+  /** A silent leader gets no further heartbeats, because it responds to the queued ones when it runs again. */
   #beat(join: Join): void {
     if (this.#state === 'responsive') {
       this.#joins.postMessage(join);

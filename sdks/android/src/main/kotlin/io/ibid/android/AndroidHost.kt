@@ -23,7 +23,9 @@ import org.slf4j.event.Level
 
 internal val log: Logger = Logs.of("io.ibid.android")
 
-/** Android as the SDK sees it. Installing it does no I/O and starts no thread, because it delays every start of the app. */
+/**
+ * The SDK's host on Android. Installing it does no I/O and starts no thread, because it delays every start of the app.
+ */
 internal class AndroidHost private constructor(private val application: Application) : Host() {
     private val mainLooper = Looper.getMainLooper()
     private val mainThread = mainLooper.thread

@@ -5,7 +5,10 @@ import android.content.ContentValues
 import android.database.Cursor
 import android.net.Uri
 
-/** Hands the app's Context to Ibid: Android creates providers before `Application.onCreate`. It serves no content. */
+/**
+ * Passes the app's Context to Ibid, since Android creates providers before `Application.onCreate`. It serves no
+ * content.
+ */
 class ContextProvider : ContentProvider() {
     override fun onCreate(): Boolean {
         AndroidHost.install(checkNotNull(context))

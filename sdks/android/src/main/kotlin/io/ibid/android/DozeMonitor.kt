@@ -6,7 +6,10 @@ import android.content.Intent
 import android.content.IntentFilter
 import android.os.PowerManager
 
-/** Reports when Doze begins and ends, which it also does around each maintenance window. The supervisor's worker only. */
+/**
+ * Reports when Doze begins and ends, which it also does around each maintenance window. Confined to the supervisor's
+ * worker.
+ */
 internal class DozeMonitor(private val context: Context, private val onChange: () -> Unit) : BroadcastReceiver() {
     private var isEnabled = false
 

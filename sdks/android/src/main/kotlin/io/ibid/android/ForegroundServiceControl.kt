@@ -8,7 +8,10 @@ import io.ibid.kotlin.transports.DittoForegroundService
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.kotlin.transports.enforcedApi
 
-/** Runs the [DittoForegroundService] that the app declares, if any, while sync is active. The supervisor's worker only. */
+/**
+ * Runs the [DittoForegroundService] that the app declares, if any, while sync is active. Confined to the supervisor's
+ * worker.
+ */
 internal class ForegroundServiceControl(private val context: Context) {
     private sealed interface Phase
 
@@ -21,7 +24,9 @@ internal class ForegroundServiceControl(private val context: Context) {
 
     private data object Stopping : Phase
 
-    /** Android has refused or ended the service. The next try comes when the app is shown again, or sync restarts. */
+    /**
+     * Android has rejected or ended the service. The next attempt comes when the app is shown again, or sync restarts.
+     */
     private data object Refused : Phase
 
     private var phase: Phase = Stopped

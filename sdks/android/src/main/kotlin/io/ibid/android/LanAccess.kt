@@ -4,7 +4,9 @@ import android.content.Context
 import android.net.wifi.WifiManager
 import io.ibid.kotlin.transports.DittoSyncPermissions
 
-/** Holds the multicast lock, without which a Wi-Fi chip drops the packets of mDNS. The supervisor's worker only. */
+/**
+ * Holds the multicast lock, without which a Wi-Fi chip drops the packets of mDNS. Confined to the supervisor's worker.
+ */
 internal class LanAccess(private val context: Context) {
     private var lock: WifiManager.MulticastLock? = null
     private var reportedMissing = emptyList<String>()

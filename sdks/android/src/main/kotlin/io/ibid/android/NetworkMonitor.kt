@@ -8,7 +8,10 @@ import android.net.NetworkCapabilities
 import android.net.NetworkRequest
 import java.net.InetAddress
 
-/** Reports when a network comes, goes, changes its addresses or becomes the default. The supervisor's worker only. */
+/**
+ * Reports when a network appears, disappears, changes its addresses or becomes the default. Confined to the
+ * supervisor's worker.
+ */
 internal class NetworkMonitor(private val context: Context, private val onChange: () -> Unit) {
     private val connectivity by lazy { context.getSystemService(ConnectivityManager::class.java) }
     private var ofDefault: Callback? = null
@@ -27,7 +30,9 @@ internal class NetworkMonitor(private val context: Context, private val onChange
         }
     }
 
-    /** Leaves out Wi-Fi Aware, whose networks Ibid makes itself. Each of its dials would otherwise end every backoff. */
+    /**
+     * Leaves out Wi-Fi Aware, whose networks Ibid creates itself. Each of its dials would otherwise end every backoff.
+     */
     private fun allNetworks() = NetworkRequest.Builder()
         .addTransportType(NetworkCapabilities.TRANSPORT_WIFI)
         .addTransportType(NetworkCapabilities.TRANSPORT_ETHERNET)

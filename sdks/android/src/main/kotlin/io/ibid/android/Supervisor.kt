@@ -14,8 +14,8 @@ import io.ibid.peer.platform.Platform
 import java.util.concurrent.atomic.AtomicBoolean
 
 /**
- * Keeps the open databases in step with the device. Whatever changes, [reconcile] compares what should run with what does. Any thread
- * reports events without blocking; one worker thread owns the state.
+ * Keeps the open databases in step with the device's state. After every change, [reconcile] compares the desired state
+ * with the actual one. Any thread may report events without blocking, and one worker thread owns the state.
  */
 internal class Supervisor(private val application: Application) {
     private val worker = Platform.current().newIoExecutor("ibid-android", 1)
@@ -88,7 +88,10 @@ internal class Supervisor(private val application: Application) {
         }
     }
 
-    /** A system service may refuse a call. An uncaught exception would end the app, which can sync without any of them. */
+    /**
+     * Runs a call that a system service may reject. An uncaught exception would end the app, which can sync without
+     * these services.
+     */
     private fun attempt(operation: String, task: () -> Unit) {
         try {
             task()

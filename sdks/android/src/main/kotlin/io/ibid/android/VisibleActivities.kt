@@ -4,7 +4,7 @@ import android.app.Activity
 import android.app.Application
 import android.os.Bundle
 
-/** Tells whether the app is on the screen. The main thread writes, and any thread reads. */
+/** Tracks whether the app is on the screen. The main thread writes, and any thread reads. */
 internal class VisibleActivities(private val onChange: () -> Unit) : Application.ActivityLifecycleCallbacks {
     private val started = mutableSetOf<Activity>()
 

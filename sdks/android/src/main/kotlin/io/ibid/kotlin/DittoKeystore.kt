@@ -6,8 +6,9 @@ import io.ibid.kotlin.platform.withKotlinErrors
 /** Encryption keys that Android's Keystore guards: `DittoConfig(id, connect, encryptionKey = DittoKeystore.encryptionKey())`. */
 object DittoKeystore {
     /**
-     * This installation's key of that name. It is read, or created, while a database opens with it. Opening throws an `EncryptionException`
-     * if the key is lost, and a `StoreException` if the Keystore or the disk fails for now.
+     * Returns this installation's key of that name. It is read, or created, while a database opens with it. Opening
+     * throws an `EncryptionException` if the key is lost, and a `StoreException` if the Keystore or the disk fails
+     * temporarily.
      */
     @JvmStatic
     @JvmOverloads

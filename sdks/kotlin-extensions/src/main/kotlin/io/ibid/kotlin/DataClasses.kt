@@ -8,13 +8,14 @@ import io.ibid.DittoQueryResult
 import io.ibid.DittoQueryResultItem
 
 /**
- * The item as a data class. Fields that the class does not have are ignored, and missing fields take the defaults of the constructor.
+ * Returns the item as a data class. Fields that the class does not have are ignored, and missing fields take the
+ * defaults of the constructor.
  *
  * @throws io.ibid.DittoException `validation/type-mismatch` when the class cannot hold the item
  */
 inline fun <reified T : Any> DittoQueryResultItem.decode(): T = `as`(T::class.java)
 
-/** All items, each as [DittoQueryResultItem.decode] gives it. */
+/** Returns all items, each decoded by [DittoQueryResultItem.decode]. */
 inline fun <reified T : Any> DittoQueryResult.decode(): List<T> = items.map { it.decode<T>() }
 
 /** The content as plain values: `String`, `Long`, `Double`, `Boolean`, `ByteArray`, `List`, `Map` and null. */

@@ -19,7 +19,10 @@ import kotlinx.coroutines.flow.flow
 inline fun <reified T : Any> Ditto.observe(query: String, arguments: Any? = null): Flow<List<T>> =
     observe(query, arguments) { it.decode<T>() }
 
-/** Like the other `observe`, and emits what [transform] makes of each result. It runs on a thread of the SDK. */
+/**
+ * Like the other `observe`, but emits the value of [transform] for each result. The function runs on a thread of the
+ * SDK.
+ */
 fun <R : Any> Ditto.observe(query: String, arguments: Any? = null, transform: (DittoQueryResult) -> R): Flow<R> =
     getStore().observe(query, argumentMap(arguments)) { transform(it) }.asFlow()
 

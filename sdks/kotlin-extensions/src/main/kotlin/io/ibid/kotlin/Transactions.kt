@@ -53,7 +53,9 @@ suspend fun <T> Ditto.transaction(hint: String? = null, isReadOnly: Boolean = fa
     return value
 }
 
-/** The databases whose write lock a coroutine holds. The SDK tracks this by thread, which says nothing about a coroutine. */
+/**
+ * The databases whose write lock a coroutine holds. The SDK tracks this by thread, which does not identify a coroutine.
+ */
 private class WriteLocks(val databases: Set<Ditto>) : AbstractCoroutineContextElement(WriteLocks) {
     companion object : CoroutineContext.Key<WriteLocks>
 }

@@ -70,7 +70,10 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     /** Queues a command of the main thread, and reports its failure later. Any other thread runs the command itself. */
     fun command(operation: String, work: () -> Unit) = if (isMainThread) enqueue(operation, work) else afterQueue(work)
 
-    /** Runs [work] after what is queued, and waits for it. A transaction skips the queue, which may be waiting for that transaction. */
+    /**
+     * Runs [work] after the queued calls, and waits for it. A transaction skips the queue, which may be waiting for
+     * that transaction.
+     */
     fun afterQueue(work: () -> Unit) {
         if (!isTransactionThread) CompletableFuture.runAsync({}, queue).join()
         offMainThread(work)

@@ -7,32 +7,38 @@ import io.ibid.kotlin.serialization.plainMapOf
 import java.io.InputStream
 import kotlinx.serialization.Serializable
 
-/** An attachment whose content is on this device. The content is kept while this object is open, or a document holds its token. */
+/**
+ * An attachment whose data is on this device. The data is kept while this object is open, or a document holds its
+ * token.
+ */
 class DittoAttachment internal constructor(private val delegate: io.ibid.DittoAttachment) : DittoResource {
     val token: DittoAttachmentToken = DittoAttachmentToken(delegate.token)
     val id: String get() = token.id
     val len: ULong get() = token.len
     val metadata: DittoCborSerializable.Dictionary get() = token.metadata
 
-    /** Reads the whole content while the caller waits. */
+    /** Reads all the data while the caller waits. */
     fun getData(): ByteArray = offMainThread { delegate.data }
 
-    /** A stream of the content, which the caller must close. It reads the disk on the thread that reads it. */
+    /** Returns a stream of the data, which the caller must close. It reads the disk on the thread that reads it. */
     fun getInputStream(): InputStream = offMainThread { delegate.inputStream }
 
-    /** Writes the content to a new file while the caller waits. */
+    /** Writes the data to a new file while the caller waits. */
     fun copyToPath(path: String): Unit = offMainThread { delegate.copyToPath(path) }
 
     override fun close(): Unit = offMainThread(delegate::close)
 }
 
-/** What a document holds in place of an attachment's content. A `@Serializable` class can have it as a property. */
+/**
+ * The reference that a document holds in place of an attachment's data. A `@Serializable` class can have it as a
+ * property.
+ */
 @Serializable(with = AttachmentTokenSerializer::class)
 class DittoAttachmentToken internal constructor(internal val delegate: io.ibid.DittoAttachmentToken) {
-    /** A hash of the content. */
+    /** A hash of the data. */
     val id: String get() = delegate.id
 
-    /** The length of the content in bytes. */
+    /** The length of the data in bytes. */
     val len: ULong get() = delegate.length.toLong().toULong()
     val metadata: DittoCborSerializable.Dictionary get() = cborOf(delegate.metadata).dictionary
 
@@ -52,17 +58,17 @@ class DittoAttachmentToken internal constructor(internal val delegate: io.ibid.D
     }
 }
 
-/** What [DittoStore.observeAttachment] emits: [Progress], or a [DittoAttachmentFetchResult]. */
+/** An event of [DittoStore.observeAttachment]: [Progress], or a [DittoAttachmentFetchResult]. */
 sealed interface DittoAttachmentFetchEvent {
     data class Progress(val downloadedBytes: ULong, val totalBytes: ULong) : DittoAttachmentFetchEvent
 }
 
 /** How a fetch has ended. */
 sealed class DittoAttachmentFetchResult : DittoAttachmentFetchEvent {
-    /** The content is on this device. The receiver closes the [attachment]. */
+    /** The data is on this device. The receiver closes the [attachment]. */
     class Completed(val attachment: DittoAttachment) : DittoAttachmentFetchResult()
 
-    /** The last document with the token was deleted before the content arrived. */
+    /** The last document with the token was deleted before the data arrived. */
     data object Deleted : DittoAttachmentFetchResult()
 
     fun asCompleted(): Completed? = this as? Completed

@@ -16,8 +16,9 @@ class DittoAuthenticator internal constructor(
     private val statuses = Statuses()
 
     /**
-     * Must call [login], and must be set before sync starts. It runs halfway through a login's lifetime with the seconds left, and every
-     * 5 s with 0.0 while nobody is logged in. Its exceptions are logged. It is cancelled when sync stops, or if it hangs for 20 s.
+     * A handler that must call [login], and must be set before sync starts. It runs halfway through a login's lifetime
+     * with the seconds left, and every 5 s with 0.0 while no user is logged in. Its exceptions are logged. It is
+     * cancelled when sync stops, or if it hangs for 20 s.
      */
     @Volatile
     var expirationHandler: (suspend (ditto: Ditto, timeUntilExpiration: Double) -> Unit)? = null
@@ -34,7 +35,7 @@ class DittoAuthenticator internal constructor(
 
     val status: DittoAuthenticationStatus get() = delegate.status.let { DittoAuthenticationStatus(it.isAuthenticated, it.userId) }
 
-    /** Collectors see a login or logout at once, and an expiry within half a second. */
+    /** Returns the login status. Collectors see a login or logout at once, and an expiry within half a second. */
     fun observeStatus(): StateFlow<DittoAuthenticationStatus> = statuses
 
     /**
@@ -84,7 +85,7 @@ class DittoAuthenticator internal constructor(
     }
 }
 
-/** Checks the token of a login. [rawValue] is its name in the server's configuration. */
+/** A provider that checks the token of a login. [rawValue] is its name in the server's configuration. */
 data class DittoAuthenticationProvider(val rawValue: String) {
     companion object {
         /** The provider of `ibid serve --dev-token`. */

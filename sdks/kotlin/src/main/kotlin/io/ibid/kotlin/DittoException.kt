@@ -27,7 +27,10 @@ sealed class DittoException(val code: String, message: String?, cause: Throwable
         data object LicenseTokenUnsupportedFutureVersion : ActivationExceptionReason
     }
 
-    /** A login has failed, or cannot be made. [clientInfoJson] is what the provider has sent with its rejection. */
+    /**
+     * A login has failed, or cannot be attempted. [clientInfoJson] is the JSON that the provider has sent with its
+     * rejection.
+     */
     class AuthenticationException internal constructor(
         code: String,
         message: String?,
@@ -57,7 +60,7 @@ sealed class DittoException(val code: String, message: String?, cause: Throwable
 
     enum class AuthenticationFailureCode { CredentialsRejected, RetryableOrUnknown }
 
-    /** The key does not fit the database. No data was changed. */
+    /** The key does not match the database. No data was changed. */
     class EncryptionException internal constructor(code: String, message: String?, cause: Throwable? = null) :
         DittoException(code, message, cause) {
         val reason: EncryptionExceptionReason

@@ -12,7 +12,10 @@ private const val QUEUED_LINES = 10_000
 
 enum class DittoLogLevel { Error, Warning, Info, Debug, Verbose }
 
-/** The log of the process. The files in a database's directory get every line from `Debug` up, whatever is set here. */
+/**
+ * The log of the process. The files in a database's directory get every line from `Debug` up, regardless of these
+ * settings.
+ */
 object DittoLogger {
     data class DittoLogEvent(val level: DittoLogLevel, val message: String)
 

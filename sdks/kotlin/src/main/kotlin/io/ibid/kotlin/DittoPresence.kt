@@ -31,7 +31,10 @@ class DittoPresence internal constructor(private val bridge: Bridge) {
 
     fun setPeerMetadata(metadata: Map<String, Any?>): Unit = translating { delegate.setPeerMetadata(plainMapOf(metadata)) }
 
-    /** Decides on each future connection. Null allows all. An exception, or no answer within 10 s, denies the connection. */
+    /**
+     * Approves or denies each future connection. Null allows all. An exception, or no response within 10 s, denies the
+     * connection.
+     */
     @Volatile
     var connectionRequestHandler: ConnectionRequestHandler? = null
         set(handler) {

@@ -26,7 +26,7 @@ data class DittoPeer internal constructor(private val delegate: io.ibid.DittoPee
     val isConnectedToDittoServer: Boolean get() = delegate.isConnectedToDittoServer
     val peerMetadata: DittoJsonSerializable.ObjectValue get() = jsonOf(delegate.peerMetadataObject.toMap()).`object`
 
-    /** What the server has signed about the peer's login. */
+    /** The metadata of the peer's login, which the server has signed. */
     val identityServiceMetadata: DittoJsonSerializable.ObjectValue get() = jsonOf(delegate.identityServiceMetadataObject.toMap()).`object`
 
     val os: DittoPeerOs?
@@ -43,7 +43,7 @@ data class DittoAddress(val peerKey: String)
 /** A connection between the peers with the keys [peer1] and [peer2]. Its [id] is the same on every peer. */
 data class DittoConnection(val id: String, val peer1: String, val peer2: String, val connectionType: DittoConnectionType)
 
-/** What carries a connection. TCP is [AccessPoint]. */
+/** The transport of a connection. TCP is [AccessPoint]. */
 enum class DittoConnectionType { Bluetooth, AccessPoint, P2PWiFi, WebSocket, Multicast }
 
 enum class DittoPeerOs { Generic, Ios, Tvos, Android, Linux, Windows, MacOS }

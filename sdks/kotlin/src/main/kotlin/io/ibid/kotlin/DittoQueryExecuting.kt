@@ -28,7 +28,7 @@ sealed class DittoQueryExecuting {
 
     suspend inline fun <reified A> execute(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
 
-    /** Runs a statement, and returns what [handler] makes of its result. */
+    /** Runs a statement, and returns the value of [handler] for its result. */
     suspend fun <T> execute(query: String, arguments: DittoArguments?, handler: suspend (DittoQueryResult) -> T): T =
         handler(execute(query, arguments))
 

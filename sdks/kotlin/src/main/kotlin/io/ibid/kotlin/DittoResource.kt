@@ -1,6 +1,6 @@
 package io.ibid.kotlin
 
-/** Something that stays active, or holds resources, until it is closed. */
+/** A resource that stays active until it is closed. */
 interface DittoResource : AutoCloseable {
     /** May be called more than once. */
     override fun close()

@@ -4,7 +4,7 @@ import io.ibid.kotlin.serialization.DittoJsonSerializable
 import io.ibid.kotlin.serialization.jsonOf
 import io.ibid.kotlin.serialization.plainMapOf
 
-/** What this device reports about itself to servers, which keep it in `__small_peer_info`. */
+/** The report that this device sends to servers, which keep it in `__small_peer_info`. */
 class DittoSmallPeerInfo internal constructor(bridge: Bridge) {
     private val delegate = bridge.ditto.smallPeerInfo
 

@@ -82,7 +82,7 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
     fun observe(query: String, arguments: DittoArguments? = null): Flow<DittoQueryResult> =
         observing.results(query, arguments?.let(::plainMapOf))
 
-    /** Emits what [transform] makes of each result, in the collector's context. */
+    /** Emits the value of [transform] for each result, in the collector's context. */
     fun <T> observe(query: String, arguments: DittoArguments?, transform: suspend (DittoQueryResult) -> T): Flow<T> =
         observe(query, arguments).map(transform)
 
@@ -148,7 +148,10 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
     fun newAttachmentBlocking(inputStream: InputStream, metadata: Map<out Any, Any?>? = null): DittoAttachment =
         attachments.createBlocking(metadata) { newAttachment(inputStream, it) }
 
-    /** Gets an attachment's content from this device or any peer. It waits while no peer has it. Cancellation ends the fetch. */
+    /**
+     * Fetches an attachment's data from this device or any peer. It waits while no peer has the data. Cancellation ends
+     * the fetch.
+     */
     suspend fun fetchAttachment(
         token: DittoAttachmentToken,
         onFetchProgress: (suspend (downloadedBytes: ULong, totalBytes: ULong) -> Unit)? = null,

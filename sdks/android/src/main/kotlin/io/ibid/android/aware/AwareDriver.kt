@@ -27,7 +27,7 @@ internal class AwareDriver(context: Context, val timeoutMs: Long = 10_000) :
     }
 
     companion object {
-        /** The same for all apps and databases, so that it tells a stranger nothing. */
+        /** The same for all apps and databases, so that it reveals nothing to other devices. */
         const val SERVICE_NAME = "ibid"
 
         private val SWITCHED_OFF = Problem(

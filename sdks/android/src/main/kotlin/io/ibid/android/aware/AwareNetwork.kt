@@ -49,7 +49,7 @@ internal class AwareNetwork private constructor(private val driver: AwareDriver,
         }
     }
 
-    /** Returns the links of the request, which gets no further one. */
+    /** Returns the links of the request, which accepts no further link. */
     @Synchronized
     private fun retire(request: Request): List<Link> {
         if (current === request) current = null
@@ -86,7 +86,7 @@ internal class AwareNetwork private constructor(private val driver: AwareDriver,
             }
         }
 
-        /** One network for all diallers of a publisher, or null if Android is too old for that. */
+        /** Returns one network for all diallers of a publisher, or null if Android is too old for that. */
         fun toAnyPeer(driver: AwareDriver, session: DiscoverySession) = AwareNetwork(driver) {
             build(builderClass().getConstructor(PublishDiscoverySession::class.java).newInstance(session))
         }.takeIf { Build.VERSION.SDK_INT >= ANY_PEER_API }

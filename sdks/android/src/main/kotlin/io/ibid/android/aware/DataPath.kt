@@ -37,7 +37,7 @@ internal class DataPath(private val driver: AwareDriver, private val link: Link,
         }
     }
 
-    /** Anybody may have sent the [address], so it must be on the data path. */
+    /** Connects to the [address]. Any device may have sent it, so it must be on the data path. */
     fun connect(port: Int, address: ByteArray): DittoByteStream {
         val path = awaitPath()
         val remote = retrying { path.scoped(address) }

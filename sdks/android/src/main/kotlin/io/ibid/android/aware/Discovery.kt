@@ -9,7 +9,10 @@ import io.ibid.android.radio.RadioThread
 import io.ibid.android.radio.Retry
 import io.ibid.android.radio.release
 
-/** The life of one publish or subscribe session. The driver's thread only, but any reads the [session]. */
+/**
+ * The lifecycle of one publish or subscribe session. Confined to the driver's thread, but any thread may read the
+ * [session].
+ */
 internal abstract class Discovery(private val thread: RadioThread, private val retry: Retry) : DiscoverySessionCallback() {
     private sealed interface Phase
 

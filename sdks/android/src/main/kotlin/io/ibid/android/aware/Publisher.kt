@@ -12,7 +12,10 @@ import io.ibid.android.radio.startThread
 import io.ibid.transports.DittoByteStream
 import java.io.IOException
 
-/** Publishes the advertisement, and responds to diallers. The driver's thread only; each response waits on a thread of its own. */
+/**
+ * Publishes the advertisement, and responds to diallers. Confined to the driver's thread, but each response waits on a
+ * thread of its own.
+ */
 internal class Publisher(private val driver: AwareDriver, private val links: Links, private val onAccepted: (DittoByteStream) -> Unit) {
     val retry = Retry(driver.thread, "a Wi-Fi Aware publication")
     private var current: Publication? = null

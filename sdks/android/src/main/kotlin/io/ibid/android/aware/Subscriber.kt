@@ -16,11 +16,12 @@ import java.io.IOException
 import java.util.concurrent.CopyOnWriteArrayList
 
 /**
- * Finds publishers, and dials them. The driver's thread only, except for [dial].
+ * Finds publishers, and dials them. Confined to the driver's thread, except for [dial].
  *
- * Android reports an advertisement once, and its loss only from API 31 on. So the subscriber repeats each sighting until the device is lost
- * or ignores a dial. Such a device may still be there. Its next advertisement shows it again, and so does a new subscription, which is made
- * once no link depends on the old one. A subscription outlasts a pause of the scan, because its handles end with it.
+ * Android reports an advertisement once, and its loss only from API 31 on. So the subscriber repeats each sighting
+ * until the device is lost or ignores a dial. Such a device may still be there. Its next advertisement shows it again,
+ * and so does a new subscription, which is made once no link depends on the old one. A subscription outlasts a pause of
+ * the scan, because its handles end with it.
  */
 internal class Subscriber(private val driver: AwareDriver, private val links: Links, private val onSeen: (String, ByteArray) -> Unit) {
     private class Sighting(val peer: PeerHandle, val advertisement: ByteArray)
@@ -79,7 +80,7 @@ internal class Subscriber(private val driver: AwareDriver, private val links: Li
 
         override fun onServiceDiscovered(peer: PeerHandle, advertisement: ByteArray?, filter: List<ByteArray>?) = thread.submit {
             if (advertisement?.size == DittoRadio.ADVERTISEMENT_BYTES && !hasEnded) {
-                // A device that publishes anew has a new PeerHandle.
+                // A device that publishes again has a new PeerHandle.
                 val handle = findHandle { it.peer == peer || it.advertisement.contentEquals(advertisement) } ?: "aware-${++handles}"
                 sightings.put(handle, Sighting(peer, advertisement))
                 onSeen(handle, advertisement.clone())

@@ -12,7 +12,10 @@ import io.ibid.transports.DittoAdvertisementFrequency
 import io.ibid.transports.DittoAdvertisementPower
 import io.ibid.transports.DittoRadio
 
-/** Gives each advertisement its own advertising set, because Android gives each set a new random address. The driver's thread only. */
+/**
+ * Gives each advertisement its own advertising set, because Android gives each set a new random address. Confined to
+ * the driver's thread.
+ */
 internal class Advertiser(private val driver: BluetoothDriver, settings: DittoRadio.Settings) {
     val retry = Retry(driver.thread, "a Bluetooth advertisement")
     private var running: Advertising? = null

@@ -13,7 +13,7 @@ import java.io.InterruptedIOException
 /** Only the scanned [device] knows that its address is a random one. */
 internal class Sighting(val device: BluetoothDevice, val advertisement: ByteArray)
 
-/** Connects by GATT, reads the PSM, and opens a channel or else a stream over GATT. The dialling thread only. */
+/** Connects by GATT, reads the PSM, and opens a channel or else a stream over GATT. Confined to the dialling thread. */
 internal class BluetoothDial(
     private val driver: BluetoothDriver,
     private val sighting: Sighting,
@@ -35,7 +35,10 @@ internal class BluetoothDial(
         return client.openStream(service, mtu).let { DittoByteStream(it.input(), it.output()) }
     }
 
-    /** Status 133 often passes with a new client. Silence means that the device has gone or an adapter is full, and Ibid backs off. */
+    /**
+     * Connects, and retries after status 133, which a new client often avoids. Silence means that the device has left
+     * or an adapter is full, and Ibid backs off.
+     */
     private fun connect(attempt: Int = 1): GattClient {
         link.pause(SETTLE_MS)
         val client = GattClient(driver).also { link.onEnd(it::close) }
@@ -80,7 +83,7 @@ internal class BluetoothDial(
         const val CONNECTS_MAX = 3
         const val CHANNELS_MAX = 2
 
-        /** What a chip needs after a scan or a failed connection. */
+        /** The pause that a chip needs after a scan or a failed connection. */
         const val SETTLE_MS = 150L
     }
 }

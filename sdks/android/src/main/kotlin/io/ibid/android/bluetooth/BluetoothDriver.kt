@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger
 import java.util.concurrent.locks.ReentrantLock
 
 /**
- * Bluetooth LE. Android limits the scans of an app and the dials of an adapter, so all databases share one scan and take turns to dial.
+ * Bluetooth LE. Android limits the scans of an app and the dials of an adapter, so all databases share one scan and
+ * dial one at a time.
  *
  * @param timeoutMs how long Android may take for one call
  */

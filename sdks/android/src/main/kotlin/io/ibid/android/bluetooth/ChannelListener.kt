@@ -12,7 +12,10 @@ import io.ibid.peer.radio.gatt.GattProfile
 import io.ibid.transports.DittoByteStream
 import java.io.IOException
 
-/** Accepts L2CAP channels. While it cannot, it has no [psm], and diallers use GATT. The driver's thread only, but any reads the PSM. */
+/**
+ * Accepts L2CAP channels. While it cannot, it has no [psm], and diallers use GATT. Confined to the driver's thread, but
+ * any thread may read the PSM.
+ */
 internal class ChannelListener(
     private val driver: BluetoothDriver,
     private val links: Links,

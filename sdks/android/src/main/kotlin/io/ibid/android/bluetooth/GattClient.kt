@@ -80,7 +80,10 @@ internal class GattClient(private val driver: BluetoothDriver) : BluetoothGattCa
         }
     }
 
-    /** A stream first tells the listener of its end, because another app may keep the devices connected. Does not block. */
+    /**
+     * Closes without blocking. A stream first notifies the listener of its end, because another app may keep the
+     * devices connected.
+     */
     fun close(cause: String) = stream?.fail(cause) ?: connection.end(cause)
 
     /**
@@ -123,7 +126,7 @@ internal class GattClient(private val driver: BluetoothDriver) : BluetoothGattCa
 
     override fun onServicesDiscovered(gatt: BluetoothGatt, status: Int) = queue.complete(Call.DISCOVER, status)
 
-    /** A refusal leaves the MTU as it was. */
+    /** A rejected request leaves the MTU unchanged. */
     override fun onMtuChanged(gatt: BluetoothGatt, mtu: Int, status: Int) {
         if (status == BluetoothGatt.GATT_SUCCESS) this.mtu = mtu
         queue.complete(Call.MTU, BluetoothGatt.GATT_SUCCESS)

@@ -42,7 +42,7 @@ internal class GattServer(
 
     class Refused(val status: Int) : Phase
 
-    /** The driver's thread only. */
+    /** Confined to the driver's thread. */
     var phase: Phase
         private set
 
@@ -61,7 +61,10 @@ internal class GattServer(
         phase = Adding(SystemClock.uptimeMillis() + driver.timeoutMs)
     }
 
-    /** A server cannot end a dialler's connection. So it stays until its streams, whose links have ended, have told their diallers. */
+    /**
+     * Closes the service. A server cannot end a dialler's connection, so it stays until its streams have notified their
+     * diallers of their end.
+     */
     fun close() {
         isClosing = true
         if (streams.isEmpty()) synchronized(this) { release(server::close) }
@@ -176,7 +179,7 @@ internal class GattServer(
         /** Bluetooth's Client Characteristic Configuration descriptor. */
         val SUBSCRIPTION: UUID = UUID.fromString("00002902-0000-1000-8000-00805f9b34fb")
 
-        /** Includes rejected streams, each of which has a thread until its dialler is told. */
+        /** Includes rejected streams, each of which has a thread until its dialler is notified. */
         private const val STREAMS_MAX = 16
     }
 }

@@ -15,10 +15,10 @@ import io.ibid.transports.DittoRadio
 import io.ibid.transports.DittoRadio.ScanMode
 
 /**
- * The app's one scan. The driver's thread only.
+ * The app's one scan. Confined to the driver's thread.
  *
- * With the screen off, Android runs only scans that have a filter. But the filters of some chips miss service data under a 128-bit UUID.
- * So while the screen is on and the filter has never matched, every second scan goes without it.
+ * With the screen off, Android runs only scans that have a filter. But the filters of some chips miss service data
+ * under a 128-bit UUID. So while the screen is on and the filter has never matched, every second scan goes without it.
  */
 internal class Scanner(private val driver: BluetoothDriver, private val onSeen: (BluetoothDevice, ByteArray, Int) -> Unit) {
     private val thread = driver.thread
@@ -84,11 +84,11 @@ internal class Scanner(private val driver: BluetoothDriver, private val onSeen: 
         /** Android ignores an app's sixth start within 30 seconds. */
         const val START_INTERVAL_MS = 7_000L
 
-        /** Android ends or slows a long scan without telling the app. */
+        /** Android ends or slows a long scan without notifying the app. */
         const val RESTART_MS = 120_000L
         const val TRIAL_MS = 20_000L
 
-        /** No callback confirms a start. A scan counts as running if Android has not refused it within this time. */
+        /** No callback confirms a start. A scan counts as running if Android has not rejected it within this time. */
         const val REFUSAL_MS = 2_000L
     }
 }

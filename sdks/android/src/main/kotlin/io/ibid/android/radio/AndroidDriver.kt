@@ -10,10 +10,11 @@ import java.util.concurrent.CopyOnWriteArrayList
 import java.util.concurrent.Semaphore
 
 /**
- * What the radios of an app's databases share on one adapter. Whatever changes, [reconcile] compares what should run with what does, so
- * every problem heals in the same way. The thread starts with the first radio.
+ * The state that the radios of an app's databases share on one adapter. After every change, [reconcile] compares the
+ * desired state with the actual one, so the driver recovers from every problem in the same way. The thread starts with
+ * the first radio.
  *
- * @param stateAction the broadcast after which everything that the adapter has handed out is void
+ * @param stateAction the broadcast that invalidates every object that the adapter has returned
  */
 internal abstract class AndroidDriver(val context: Context, threadName: String, private val stateAction: String) {
     val thread by lazy { RadioThread(threadName, ::reconcile) }
@@ -21,10 +22,10 @@ internal abstract class AndroidDriver(val context: Context, threadName: String, 
     protected val radios = CopyOnWriteArrayList<AndroidRadio>()
     private var receiver: Receiver? = null
 
-    /** Why no radio can work now, if so. */
+    /** Returns the problem that prevents every radio from working now, or null. */
     protected abstract fun obstacle(): Problem?
 
-    /** Runs what the radios share, and returns its problems. */
+    /** Runs the parts that the radios share, and returns their problems. */
     protected open fun runShared(): List<Problem> = emptyList()
 
     protected open fun stopShared() = Unit
@@ -33,7 +34,7 @@ internal abstract class AndroidDriver(val context: Context, threadName: String, 
 
     fun remove(radio: AndroidRadio) = thread.submit { if (radios.remove(radio)) radio.suspend("the radio is closed") }
 
-    /** Android has no broadcast for a granted permission. Any thread. */
+    /** Checks the permissions again, since Android has no broadcast for a granted permission. Thread-safe. */
     fun recheck() {
         if (radios.isNotEmpty()) thread.submit()
     }
@@ -67,7 +68,7 @@ internal abstract class AndroidDriver(val context: Context, threadName: String, 
             context.registerReceiver(this, IntentFilter(stateAction).apply { addAction(LocationManager.MODE_CHANGED_ACTION) }, null, thread)
         }
 
-        /** The adapter may be on again by now, so its state does not tell whether it has been off. */
+        /** The adapter may be on again by now, so its state does not show whether it has been off. */
         override fun onReceive(context: Context, intent: Intent) {
             if (intent.action == stateAction) suspendAll("the adapter was switched off")
             thread.submit()
@@ -75,7 +76,10 @@ internal abstract class AndroidDriver(val context: Context, threadName: String, 
     }
 
     companion object {
-        /** The oldest phones allow seven Bluetooth links, and have no error for an eighth. Wi-Fi Aware may refuse a link sooner. */
+        /**
+         * The oldest phones allow seven Bluetooth links, and report no error for an eighth. Wi-Fi Aware may reject a
+         * link sooner.
+         */
         const val LINKS_MAX = 7
     }
 }

@@ -6,7 +6,10 @@ import io.ibid.transports.DittoRadio.Problem
 import io.ibid.transports.DittoRadio.ScanMode
 import java.io.IOException
 
-/** Remembers what one database wants of an adapter. Any thread calls the methods of [DittoRadio], and the driver's thread the others. */
+/**
+ * Holds the state that one database requests of an adapter. Any thread calls the methods of [DittoRadio], and the
+ * driver's thread the others.
+ */
 internal abstract class AndroidRadio(private val driver: AndroidDriver, val listener: DittoRadio.Listener) : DittoRadio {
     /** [run] may defer work until no link is open, so the end of the last one makes the driver reconcile. */
     protected val links = Links(driver.linkSlots, onEmpty = { driver.thread.submit() })
@@ -22,10 +25,13 @@ internal abstract class AndroidRadio(private val driver: AndroidDriver, val list
     var scanMode = ScanMode.OFF
         private set
 
-    /** Starts what is wanted and does not run, stops what is no longer wanted, and returns the problems. */
+    /**
+     * Starts the requested operations that are not running, stops those that are no longer requested, and returns the
+     * problems.
+     */
     protected abstract fun run(): List<Problem>
 
-    /** Returns everything to Android. Idempotent. */
+    /** Releases all of Android's resources. Idempotent. */
     protected abstract fun stop()
 
     /** Runs on the dialling thread. */

@@ -12,7 +12,10 @@ import java.util.concurrent.ExecutionException
 import java.util.concurrent.TimeUnit
 import java.util.concurrent.TimeoutException
 
-/** Owns what one connection takes from Android, from the first call of its setup, and releases it however it ends. Thread-safe. */
+/**
+ * Owns the Android resources of one connection, from the first call of its setup, and releases them however it ends.
+ * Thread-safe.
+ */
 internal class Link {
     private val ended = CompletableFuture<String>()
 
@@ -27,7 +30,7 @@ internal class Link {
         ended.complete(cause)
     }
 
-    /** An event of the setup, which fails when the link ends. */
+    /** Returns a future for an event of the setup, which fails when the link ends. */
     fun <T> newEvent() = CompletableFuture<T>().apply { onEnd { completeExceptionally(IOException(it)) } }
 
     fun pause(durationMs: Long) {

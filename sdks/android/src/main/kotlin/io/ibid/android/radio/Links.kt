@@ -15,7 +15,7 @@ internal class Links(private val slots: Semaphore, private val onEmpty: () -> Un
         refusal = null
     }
 
-    /** Ends all links, and refuses new ones until [allow]. */
+    /** Ends all links, and rejects new ones until [allow]. */
     fun endAll(cause: String) = synchronized(this) {
         refusal = cause
         open.toList()

@@ -16,7 +16,7 @@ import io.ibid.kotlin.transports.enforcedApi
 import io.ibid.kotlin.transports.localNetworkPermissions
 import io.ibid.transports.DittoRadio.Problem
 
-/** What each use of a radio needs on this version of Android. */
+/** The permissions that each use of a radio needs on this version of Android. */
 internal class RadioPermissions(private val context: Context) {
     private val hasNearbyBluetooth = Build.VERSION.SDK_INT >= NEARBY_BLUETOOTH_API
 

@@ -7,7 +7,10 @@ import android.os.SystemClock
 import io.ibid.android.log
 import io.ibid.peer.platform.Platform
 
-/** The thread that owns a driver's state. Each reconciliation asks anew for the timers that it needs, so an idle driver has none. */
+/**
+ * The thread that owns a driver's state. Each reconciliation schedules the timers that it needs again, so an idle
+ * driver has none.
+ */
 internal class RadioThread(name: String, private val reconcile: () -> Unit) : Handler(HandlerThread(name).apply { start() }.looper) {
     /** Runs the [change] on this thread, and then reconciles. */
     fun submit(change: () -> Unit = {}) {
@@ -17,7 +20,7 @@ internal class RadioThread(name: String, private val reconcile: () -> Unit) : Ha
         }
     }
 
-    /** Whether that uptime has come. If not, the driver reconciles again when it does. */
+    /** Returns whether that uptime has been reached. If not, the driver reconciles again at that time. */
     fun hasReached(uptimeMs: Long): Boolean {
         if (SystemClock.uptimeMillis() >= uptimeMs) return true
         sendEmptyMessageAtTime(RECONCILE, uptimeMs)

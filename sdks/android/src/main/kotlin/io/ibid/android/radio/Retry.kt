@@ -4,7 +4,7 @@ import android.os.SystemClock
 import io.ibid.android.log
 import io.ibid.transports.DittoRadio.Problem
 
-/** The backoff of one [operation] that Android may refuse. The driver's thread only. */
+/** The backoff of one [operation] that Android may reject. Confined to the driver's thread. */
 internal class Retry(private val thread: RadioThread, private val operation: String) {
     private var delayMs = DELAY_MIN_MS
     private var dueMs = 0L

@@ -2,7 +2,7 @@ package io.ibid.android.radio
 
 import java.io.IOException
 
-/** What a dial needs to know of the devices that were heard last, by handle. Thread-safe. */
+/** The data that a dial needs about the most recently seen devices, by handle. Thread-safe. */
 internal class Sightings<T : Any> {
     private val byHandle = LinkedHashMap<String, T>()
 

@@ -16,7 +16,7 @@ internal val Context.localNetworkPermissions
 
 /**
  * The permissions that sync needs. The library's manifest declares them. Request the [missingPermissions], and call
- * `Ditto.refreshPermissions` with the answer.
+ * `Ditto.refreshPermissions` once the user has responded.
  */
 class DittoSyncPermissions(private val context: Context) {
     fun requiredPermissions(): List<String> = listOf(
@@ -26,17 +26,26 @@ class DittoSyncPermissions(private val context: Context) {
         requiredMulticastPermissions(),
     ).flatten().distinct()
 
-    /** None if the device lacks Bluetooth LE, or the app has removed one of them from its manifest. */
+    /**
+     * Returns the permissions for Bluetooth LE. Empty if the device lacks it, or the app has removed one of them from
+     * its manifest.
+     */
     fun requiredBluetoothPermissions(): List<String> = with(RadioPermissions(context)) { if (canUseBluetooth) bluetooth else emptyList() }
 
-    /** None if the device lacks Wi-Fi Aware, or the app has removed one of them from its manifest. */
+    /**
+     * Returns the permissions for Wi-Fi Aware. Empty if the device lacks it, or the app has removed one of them from
+     * its manifest.
+     */
     fun requiredWifiAwarePermissions(): List<String> = with(RadioPermissions(context)) { if (canUseWifiAware) wifiAware else emptyList() }
 
-    /** Those that finding peers on the LAN needs. */
+    /** Returns the permissions for finding peers on the LAN. */
     fun requiredMulticastPermissions(): List<String> =
         listOf(Manifest.permission.CHANGE_WIFI_MULTICAST_STATE) + context.localNetworkPermissions
 
-    /** Those of the [permissions] that are not granted. Often none, and `requestPermissions` rejects an empty array. */
+    /**
+     * Returns those of the [permissions] that are not granted. The result is often empty, and `requestPermissions`
+     * rejects an empty array.
+     */
     @JvmOverloads
     fun missingPermissions(permissions: List<String> = requiredPermissions()): Array<String> =
         permissions.filter { isMissing(it, context) }.toTypedArray()

@@ -4,7 +4,10 @@ import io.ibid.kotlin.translating
 import kotlinx.coroutines.CoroutineDispatcher
 import kotlinx.coroutines.Dispatchers
 
-/** What `ibid-android` changes about the SDK. The defaults are those of a JVM. Applications do not use this. */
+/**
+ * The parts of the SDK's behaviour that `ibid-android` changes. The defaults are those of a JVM. Applications do not
+ * use this.
+ */
 interface DittoPlatform {
     /** Whether the calling thread must stay free of disk and network work. */
     val isMainThread: Boolean get() = false

@@ -3,7 +3,8 @@ package io.ibid.kotlin.serialization
 import io.ibid.kotlin.DittoAttachment
 import io.ibid.kotlin.DittoAttachmentToken
 
-// Collections and maps may hold whatever a statement takes as an argument. Any other class gives an IllegalArgumentException.
+// Collections and maps may hold any value that a statement accepts as an argument. Any other class causes an
+// IllegalArgumentException.
 
 fun String.toDittoCbor(): DittoCborSerializable.Utf8String = DittoCborSerializable.Utf8String(this)
 

@@ -35,10 +35,10 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
     val attachmentToken: DittoAttachmentToken get() = attachmentTokenOrNull ?: mismatch("an attachment token")
     val nullableAttachmentToken: DittoAttachmentToken? get() = if (isNull) null else attachmentToken
 
-    /** The field of a dictionary, or a [NullValue] if there is none. */
+    /** Returns the field of a dictionary, or a [NullValue] if there is none. */
     operator fun get(key: String): DittoCborSerializable = dictionaryOrNull?.value?.get(Utf8String(key)) ?: NullValue()
 
-    /** The element of a list. Any other value gives a [NullValue]. */
+    /** Returns the element of a list, or a [NullValue] for any other value. */
     open operator fun get(index: Int): DittoCborSerializable = NullValue()
 
     /**
@@ -67,7 +67,7 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
     /** A document or a nested object. Its keys are [Utf8String]s. */
     class Dictionary(val value: Map<out DittoCborSerializable, DittoCborSerializable> = emptyMap()) :
         Fields<DittoCborSerializable, DittoCborSerializable>(java.util.Collections.unmodifiableMap(value)) {
-        /** Tells a missing field from a null. */
+        /** Returns whether the field exists, which distinguishes a missing field from a null. */
         fun containsKey(key: String): Boolean = value.containsKey(Utf8String(key))
 
         operator fun contains(key: String): Boolean = containsKey(key)

@@ -10,10 +10,10 @@ sealed class DittoJsonSerializable(content: Any?) : DittoValue(content) {
     val list: ArrayValue get() = listOrNull ?: mismatch("a list")
     val nullableList: ArrayValue? get() = if (isNull) null else list
 
-    /** The field of an object, or a [NullValue] if there is none. */
+    /** Returns the field of an object, or a [NullValue] if there is none. */
     open operator fun get(key: String): DittoJsonSerializable = NullValue()
 
-    /** The element of a list. Any other value gives a [NullValue]. */
+    /** Returns the element of a list, or a [NullValue] for any other value. */
     open operator fun get(index: Int): DittoJsonSerializable = NullValue()
 
     class ObjectValue(val value: Map<String, DittoJsonSerializable> = emptyMap()) :

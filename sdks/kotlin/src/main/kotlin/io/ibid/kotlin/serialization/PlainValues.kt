@@ -4,7 +4,8 @@ import io.ibid.kotlin.DittoAttachment
 import io.ibid.kotlin.DittoAttachmentToken
 import io.ibid.kotlin.exceptionOf
 
-// A plain value is what the Java SDK takes and gives: null, Boolean, Long, Double, String, ByteArray, List, or Map with string keys.
+// A plain value is one that the Java SDK accepts and returns: null, Boolean, Long, Double, String, ByteArray, List, or
+// Map with string keys.
 
 /** Stops a cycle before the stack overflows. The store's own limit is lower. */
 private const val MAX_DEPTH = 256

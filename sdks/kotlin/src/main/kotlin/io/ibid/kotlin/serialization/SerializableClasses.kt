@@ -93,7 +93,10 @@ private fun toTree(plain: Any?): JsonElement = when (plain) {
     else -> JsonObject((plain as Map<*, *>).entries.associate { it.key as String to toTree(it.value) })
 }
 
-/** The descriptor restores what JSON loses, so that a `ByteArray` or `Float` is stored as it would be from a map. */
+/**
+ * The descriptor restores the types that JSON loses, so that a `ByteArray` or `Float` is stored as it would be from a
+ * map.
+ */
 @OptIn(ExperimentalSerializationApi::class)
 private fun fromTree(element: JsonElement, descriptor: SerialDescriptor?): Any? {
     val type = descriptor?.nonNullOriginal

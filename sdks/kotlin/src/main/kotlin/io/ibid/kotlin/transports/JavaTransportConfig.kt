@@ -46,7 +46,10 @@ internal fun DittoTransportConfig.toJavaConfig(): io.ibid.transports.DittoTransp
 
 private fun port(setting: String, port: Int) = port.also { require(it in 0..65_535) { "$setting must be from 0 to 65535, not $it" } }
 
-/** Warns once about each setting that asks for something that Ibid lacks. Apps enable these without checking, so this must not throw. */
+/**
+ * Warns once about each setting that requests a feature that Ibid lacks. Apps enable these without checking, so this
+ * must not throw.
+ */
 internal class UnsupportedSettings {
     private val warned = ConcurrentHashMap.newKeySet<String>()
 
