@@ -184,7 +184,7 @@ public final class Ditto implements DittoResource {
         return database.directory().toString();
     }
 
-    /** {@link #VERSION}. */
+    /** Returns {@link #VERSION}. */
     public static String getSdkVersion() {
         return VERSION;
     }
@@ -233,8 +233,8 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * On Android, retries at once what a missing permission has prevented. Call it after the user has answered a
-     * request. Does not block.
+     * On Android, immediately retries the transports that a missing permission has blocked. Call it after the user has
+     * answered a permission request. Does not block.
      */
     public void refreshPermissions() {
         Host.current().onPermissionsChanged();
@@ -246,7 +246,7 @@ public final class Ditto implements DittoResource {
     public interface UpdateTransportConfig extends KotlinCallback<DittoTransportConfig.Builder> {
         void update(DittoTransportConfig.Builder config);
 
-        /** {@link #update}. */
+        /** Calls {@link #update}, and returns null. */
         @Override
         default @Nullable Object invoke(DittoTransportConfig.Builder config) {
             update(config);
@@ -266,7 +266,7 @@ public final class Ditto implements DittoResource {
         setTransportConfig(builder.build());
     }
 
-    /** {@link #updateTransportConfig(UpdateTransportConfig)} for a lambda that returns something. */
+    /** Like {@link #updateTransportConfig(UpdateTransportConfig)}, for a lambda that returns a value. */
     public void updateTransportConfig(KotlinCallback<DittoTransportConfig.Builder> update) {
         Objects.requireNonNull(update, "update");
         updateTransportConfig((DittoTransportConfig.Builder config) -> {
@@ -315,7 +315,7 @@ public final class Ditto implements DittoResource {
         }
     }
 
-    /** Always true: no licence is needed. */
+    /** Returns true, because no licence is needed. */
     public boolean isActivated() {
         return true;
     }
@@ -382,7 +382,10 @@ public final class Ditto implements DittoResource {
         }
     }
 
-    /** Whether everything that was given came to its end by itself. */
+    /**
+     * Waits for the submitted calls, and closes the parts of the SDK. Returns whether all calls finished without being
+     * aborted.
+     */
     private boolean finishCalls() {
         stagedStore.closeObservers();
         legacyStore.close();

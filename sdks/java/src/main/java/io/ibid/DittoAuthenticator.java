@@ -38,7 +38,7 @@ public final class DittoAuthenticator {
     private final Watches watches;
     private final Supplier<Ditto> ditto;
     private volatile @Nullable ExpirationHandler handler;
-    /** Tells the callback of version 4, when there is one, of other statuses. */
+    /** Reports changes of the status to the callback of version 4, if there is one. */
     private @Nullable DittoAsyncCancellable statusObserver;
 
     DittoAuthenticator(
@@ -50,8 +50,8 @@ public final class DittoAuthenticator {
         this.ditto = ditto;
         logins.expect(server);
         logins.post(on -> on.handlers(server).add(new HandlerAdapter()));
-        // A crash may have come between the last login and the hiding of the former user's work.
-        // If that fails again, the core logs it, and the status shows nobody until it succeeds.
+        // The process may have crashed between the last login and the hiding of the former user's work. If the hiding
+        // fails again, the core logs that, and the status stays unauthenticated until it succeeds.
         var unused = logins.awaitApplied();
     }
 
@@ -60,12 +60,12 @@ public final class DittoAuthenticator {
     public interface ExpirationHandler {
 
         /**
-         * Called on a thread of the SDK; expected to call {@link DittoAuthenticator#login}. While nobody is logged in
+         * Called on an SDK thread, and expected to call {@link DittoAuthenticator#login}. While no user is logged in,
          * it is called again every 5 s.
          *
-         * @param timeUntilExpiration zero when nobody is logged in
-         * @return complete when the login was tried; what it fails with is logged. A handler that has not completed
-         *     after 20 s, or after half of {@code timeUntilExpiration}, is interrupted and called again
+         * @param timeUntilExpiration zero if no user is logged in
+         * @return a stage that completes once the login was attempted. Its failure is logged. A handler that has not
+         *     completed after 20 s, or after half of {@code timeUntilExpiration}, is interrupted and called again
          */
         CompletionStage<Void> onExpiration(Ditto ditto, Duration timeUntilExpiration) throws Exception;
     }
@@ -141,7 +141,7 @@ public final class DittoAuthenticator {
         });
     }
 
-    /** Does about logins what an identity of version 4 says. */
+    /** Installs the login handling that an identity of version 4 specifies. */
     void logInAs(DittoIdentity identity) {
         if (identity instanceof DittoIdentity.OnlinePlayground online) {
             setExpirationHandler((instance, left) -> login(online.token(), DittoAuthenticationProvider.development())
@@ -261,9 +261,9 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * What is dialled while sync is active.
+     * Returns the address to dial while sync is active.
      *
-     * @throws DittoException when nobody could log in, or when the server may not be reached like this
+     * @throws DittoException if there is no expiration handler, or if the server's URL is not safe to use
      */
     String start() throws DittoException {
         if (handler == null) {
@@ -282,7 +282,7 @@ public final class DittoAuthenticator {
         return server.toString();
     }
 
-    /** The server as it is dialled. */
+    /** Returns the address at which the server is dialled. */
     String server() {
         return server.toString();
     }
@@ -301,9 +301,9 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * {@link #logout()}, then runs the cleanup.
+     * Calls {@link #logout()}, and then runs the cleanup.
      *
-     * @param cleanup called on this thread; what it throws is logged
+     * @param cleanup called on this thread. Its exceptions are logged
      */
     public void logout(@Nullable LogoutCleanup cleanup) {
         Ditto instance = ditto.get();
@@ -338,7 +338,7 @@ public final class DittoAuthenticator {
         return watches.watch(POLL_MS, this::getStatus, listener::onStatusChanged)::cancel;
     }
 
-    /** The statuses as a reactive stream. */
+    /** Publishes the authentication status as a reactive stream. */
     public Flow.Publisher<DittoAuthenticationStatus> observeStatus() {
         return watches.publisher(POLL_MS, this::getStatus);
     }

@@ -124,7 +124,7 @@ public final class DittoSync {
         MainThread.runOff(() -> database.sync().setRadio(driver == null ? null : PublicRadio.adapt(driver)));
     }
 
-    /** Goes over to the configuration that is in force now. */
+    /** Applies the current transport configuration. */
     void transportConfigChanged() {
         transports.configured();
         if (isActive()) {
@@ -211,7 +211,7 @@ public final class DittoSync {
         }
     }
 
-    /** The active subscriptions at this moment, in no order; an unmodifiable copy. */
+    /** Returns an unmodifiable copy of the set of active subscriptions. */
     public Set<? extends DittoSyncSubscription> getSubscriptions() {
         return Set.copyOf(subscriptions);
     }

@@ -6,13 +6,13 @@ import io.ibid.peer.runtime.OpenDatabase;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Applies what the host reports about power and networks to the sync of one instance. Thread-safe. */
+/** Applies the host's reports about power and networks to the sync of one instance. Thread-safe. */
 final class HostedSync implements HostedDatabase {
     private final OpenDatabase database;
     private final Transports transports;
     private final @Nullable DittoAuthenticator auth;
 
-    /** An application that configures {@code power_profile} manages it by itself. */
+    /** False if the application configures {@code power_profile}, and so manages it by itself. */
     private final boolean followsHost;
 
     private PowerState state = PowerState.FOREGROUND;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The ports and addresses of one instance, as its transport configuration says. Thread-safe. */
+/** Opens the ports and dials the addresses of one instance, according to its transport configuration. Thread-safe. */
 final class Transports {
     private static final int KEY_BYTES = 32;
 
@@ -90,7 +90,10 @@ final class Transports {
         return TransportSettings.lanMode(config.get()) == LanMode.MDNS;
     }
 
-    /** Lets the backoff of dials grow to this delay, even if the configured interval is shorter; 0 ends that. */
+    /**
+     * Lets the backoff of dials grow to this delay, even if the configured interval is shorter. 0 restores the
+     * configured interval.
+     */
     synchronized void stretchRetryInterval(long intervalMs) {
         stretchedRetryIntervalMs = intervalMs;
         applyRetryInterval();
@@ -102,7 +105,7 @@ final class Transports {
                         Math.max(stretchedRetryIntervalMs, TransportSettings.retryIntervalMs(config.get())));
     }
 
-    /** The configuration has changed, whether or not sync is active. */
+    /** Applies the parts of a changed configuration that matter whether or not sync is active. */
     void configured() {
         DittoTransportConfig now = config.get();
         applyRetryInterval();
@@ -118,8 +121,8 @@ final class Transports {
     /**
      * Opens the ports and begins to dial.
      *
-     * @param server the URL that the instance was made for; null: none
-     * @throws DittoException when a port cannot be had; nothing is open then
+     * @param server the URL of the instance's server, or null
+     * @throws DittoException if a port cannot be bound. Nothing is left open then
      */
     synchronized void start(@Nullable String server) throws DittoException {
         SyncClasses.preload();
@@ -140,7 +143,9 @@ final class Transports {
         }
     }
 
-    /** Goes over to the configuration that is in force now; what cannot be had is logged and shows as a condition. */
+    /**
+     * Applies the current configuration while sync is active. A part that fails is logged, and reported as a condition.
+     */
     synchronized void change(@Nullable String server) {
         DittoTransportConfig now = config.get();
         configureDiscovery(now);
@@ -172,7 +177,10 @@ final class Transports {
         stopServing();
     }
 
-    /** At a WebSocket URL this peer shows its shared key or certificate, or else logs in as in development. */
+    /**
+     * Returns the addresses to dial. At a WebSocket URL this peer presents its shared key or certificate, or else logs
+     * in with the development provider.
+     */
     private List<String> dialled(DittoTransportConfig now, @Nullable String server) {
         List<String> dialled = new ArrayList<>(now.getConnect().getTcpServers());
         if (server != null) {
@@ -194,7 +202,8 @@ final class Transports {
         }
         stopServing();
         if (wanted.isEnabled()) {
-            // Statements need a key, and nobody is told this one: what an application wants served it serves itself.
+            // The HTTP API requires a key for statements. This random key is never revealed, so only the application
+            // can expose its data.
             byte[] key = new byte[KEY_BYTES];
             new SecureRandom().nextBytes(key);
             String pages = wanted.getStaticContentPath();

@@ -63,10 +63,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network side of one database: dials for the core, and listens for peers. Every event is handed to the loop; no
+ * The network side of one database: it dials for the core, and listens for peers. Every event is passed to the loop. No
  * call blocks longer than it takes to bind a port.
  *
- * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or that of a radio's neighbour or a
+ * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or the address of a radio's neighbour or a
  * {@link CustomTransport}. A peer with neither a shared key nor a server listens and dials on loopback addresses only.
  */
 public final class Transport implements Links, AutoCloseable {
@@ -87,16 +87,16 @@ public final class Transport implements Links, AutoCloseable {
 
     private record RadioRoute(Predicate<String> isAddress, Links links) {}
 
-    /** Told about every accepted connection, on the loop. */
+    /** Receives every accepted connection, on the loop. */
     @FunctionalInterface
     public interface Acceptor {
-        /** The handler that is returned is told everything about the link from now on. */
+        /** Returns the handler that receives all further events of the link. */
         Link.Handler accepted(Link link);
     }
 
-    /** An open port. Closing it leaves the links that it accepted alone. */
+    /** An open port. Closing it does not close the links that it has accepted. */
     public interface Listener extends AutoCloseable {
-        /** The address it is bound to, with the port that was chosen when 0 was asked for. */
+        /** Returns the bound address, with the actual port if 0 was requested. */
         PeerAddress address();
 
         @Override
@@ -104,11 +104,11 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * @param loop runs the tasks it is given one after the other, in order, on the loop of the database
-     * @param soon does the same, but may run a task at once in the platform thread that calls
+     * @param loop runs tasks in order on the database's loop
+     * @param soon like {@code loop}, but may run a task at once on the calling platform thread
      * @param device the key pair of this device
-     * @param peerKey its name
-     * @param shared the key that all peers have who are let in; null if there is none
+     * @param peerKey this device's peer key
+     * @param shared the key that all admitted peers have, or null
      */
     public Transport(Executor loop, Executor soon, KeyPair device, String peerKey, @Nullable SharedKey shared) {
         Rejections rejections = new Rejections();
@@ -130,7 +130,7 @@ public final class Transport implements Links, AutoCloseable {
         web.trust(trust);
     }
 
-    /** Tells where to read the setting {@code transports_strict_privacy}, from any thread. */
+    /** Sets the supplier of the setting {@code transports_strict_privacy}, which any thread may call. */
     public void followPrivacySetting(BooleanSupplier isStrict) {
         tls.followPrivacySetting(isStrict);
     }
@@ -210,7 +210,10 @@ public final class Transport implements Links, AutoCloseable {
         onIdentityChanged();
     }
 
-    /** This peer's newest certificate and grant, even if they have expired; null if there are none. Not on the loop. */
+    /**
+     * Returns this peer's newest certificate and grant, even if they have expired, or null if there are none. Not on
+     * the loop.
+     */
     public @Nullable PeerCredential credential() {
         return authenticator.identity().credential();
     }
@@ -229,7 +232,10 @@ public final class Transport implements Links, AutoCloseable {
         return authenticator.mayLeaveMachine();
     }
 
-    /** Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. Not on the loop. */
+    /**
+     * Returns why a login at this peer's own HTTP port does not admit a remote peer, or null if it does. Not on the
+     * loop.
+     */
     public @Nullable String whyLoginsAreRefused() {
         return authenticator.whyLoginsAreRefused();
     }
@@ -247,7 +253,10 @@ public final class Transport implements Links, AutoCloseable {
         credentialListener = listener;
     }
 
-    /** The listener gets, on the loop, the remote address of each accepted connection whose TLS handshake fails. */
+    /**
+     * Sets a listener that receives, on the loop, the remote address of each accepted connection whose TLS handshake
+     * fails.
+     */
     public void whenHandshakeFails(BiConsumer<String, ConnectionFailure> listener) {
         incoming.whenHandshakeFails(listener);
     }
@@ -283,7 +292,7 @@ public final class Transport implements Links, AutoCloseable {
         incoming.accept(socket, acceptor);
     }
 
-    /** Hands the dials of a radio's addresses to its scheduler, in place of an earlier radio of that name. */
+    /** Routes the dials of a radio's addresses to its scheduler, in place of an earlier radio of that name. */
     public void routeRadio(String name, Predicate<String> isAddress, Links scheduler) {
         radios.put(name, new RadioRoute(isAddress, scheduler));
     }
@@ -305,9 +314,9 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Opens a port that belongs to no database, and hands out its connections unread.
+     * Opens a port that belongs to no database, and passes its connections on unread.
      *
-     * @throws IbidException {@code transport/listen-failed} when the address cannot be bound
+     * @throws IbidException {@code transport/listen-failed} if the address cannot be bound
      */
     public static Listener listenRaw(PeerAddress address, Consumer<Socket> onAccepted) {
         try {
@@ -325,8 +334,9 @@ public final class Transport implements Links, AutoCloseable {
     /**
      * Opens a port.
      *
-     * @throws IbidException {@code transport/listen-failed} when the address cannot be bound (in use, unknown host),
-     *     {@code transport/identity-required} when it is reachable from other machines; both name the address
+     * @throws IbidException {@code transport/listen-failed} if the address is in use or its host is unknown;
+     *     {@code transport/identity-required} if other machines could reach it, and this peer has neither a shared key
+     *     nor a server. Both messages name the address
      */
     public Listener listen(PeerAddress address, Acceptor acceptor) {
         try {
@@ -384,8 +394,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * A URL leads to a server, where this peer logs in, or to a small peer. Only a small peer accepts a WebSocket with
-     * TLS inside.
+     * Dials a URL, which leads either to a server, where this peer logs in, or to a small peer. Only a small peer
+     * accepts a WebSocket with TLS inside.
      */
     private void dialUrl(ServerAddress url, Dialler dialler) throws IOException {
         boolean mayBePeer = authenticator.hasCredentialBesides(url)
@@ -404,8 +414,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Peers on one machine sync over a WebSocket whatever their keys are, as in release 0.1.0. This trusts the remote
-     * peer no more than {@link #dialUrl} trusts one that offers no TLS.
+     * Falls back to a login, because peers on one machine sync over a WebSocket regardless of their keys, as in release
+     * 0.1.0. This trusts the remote peer no more than {@link #dialUrl} trusts one that offers no TLS.
      */
     private void logInInstead(ServerAddress url, Dialler dialler, IOException handshakeFailed) throws IOException {
         try {

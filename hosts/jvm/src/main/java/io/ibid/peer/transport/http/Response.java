@@ -23,8 +23,8 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
     public static final int SWITCHING_PROTOCOLS = 101;
 
     /**
-     * For the status line and headers together with those of interim responses; for the trailers; and for the line
-     * before a chunk.
+     * The size limit of each of these: the status line and headers, including those of interim responses; the trailers;
+     * and the line before a chunk.
      */
     static final int HEAD_BYTES = 64 << 10;
 
@@ -55,7 +55,7 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
         return new Response(first.group(1).equals("1"), Integer.parseInt(first.group(2)), lines.headers());
     }
 
-    /** Empty if the header is absent. */
+    /** Returns a header's value, which is empty if the header is absent. */
     String header(String name) {
         return headers.getOrDefault(name, "");
     }
@@ -86,8 +86,8 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
     }
 
     /**
-     * The end of a sentence that has named the status; null unless this is a redirect or a proxy's demand for a
-     * password.
+     * Explains a redirect or a proxy's demand for a password, as the end of a sentence that has named the status.
+     * Returns null for any other response.
      */
     public @Nullable String obstacle() {
         if (status == ForwardProxy.AUTHENTICATION_REQUIRED) {
@@ -98,7 +98,7 @@ public record Response(boolean isHttp11, int status, Map<String, String> headers
                 : null;
     }
 
-    /** @param body throws when it has had enough */
+    /** @param body receives the body, and may throw to limit its size */
     public void readBody(InputStream in, OutputStream body) throws IOException {
         if (!hasBody()) {
             return;

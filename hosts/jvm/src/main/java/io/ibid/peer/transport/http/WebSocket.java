@@ -120,8 +120,8 @@ public final class WebSocket {
     }
 
     /**
-     * The reader must not wait for a blocked writer, so another thread answers. It answers only the newest ping, as the
-     * RFC allows.
+     * Sends a pong on another thread, because the reader must not wait for a blocked writer. Only the newest ping gets
+     * one, as the RFC allows.
      */
     private void onPing(byte[] payload) {
         if (unansweredPing.getAndSet(payload) == null) {

@@ -34,7 +34,7 @@ public final class WebSocketReader {
     /**
      * Returns the next message, or null once the server has ended its direction. An unfinished message is dropped.
      *
-     * @throws ProtocolException for a text, a message above the limit, or an invalid frame
+     * @throws ProtocolException for a text message, a message above the limit, or an invalid frame
      */
     public byte @Nullable [] read() throws IOException {
         try {

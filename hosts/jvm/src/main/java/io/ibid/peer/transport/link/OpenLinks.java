@@ -21,13 +21,13 @@ public final class OpenLinks {
     /** Checks a link again after this peer's identity has changed. */
     @FunctionalInterface
     public interface Validity {
-        /** Null if the link may stay. */
+        /** Returns why the link must close, or null if it may stay. */
         @Nullable
         String whyObsolete();
 
         /**
-         * The credential of a login that is newer than the last one that the link has shown, once for each login;
-         * otherwise null.
+         * Returns the credential of a login that is newer than the last one that the link has presented, once for each
+         * login. Otherwise returns null.
          */
         default byte @Nullable [] renewal() {
             return null;
@@ -46,7 +46,10 @@ public final class OpenLinks {
         this.rejections = rejections;
     }
 
-    /** Hands a new link to the loop. Registers it before it checks it, so that no change of the identity is missed. */
+    /**
+     * Passes a new link to the loop. The link is registered before it is checked, so that no change of the identity is
+     * missed.
+     */
     public void start(Wire wire, boolean isDialler, Validity validity, Function<Link, Link.Handler> handler) {
         WireLink link = new WireLink(wire, isDialler, loop, soon, rejections, links::remove);
         links.put(link, validity);
@@ -77,7 +80,7 @@ public final class OpenLinks {
         }
     }
 
-    /** Closes the links that this peer's present identity does not allow, and shows a new login on the others. */
+    /** Closes the links that this peer's current identity does not allow, and presents a new login on the others. */
     public void onIdentityChanged() {
         links.forEach((link, validity) -> {
             String reason = validity.whyObsolete();

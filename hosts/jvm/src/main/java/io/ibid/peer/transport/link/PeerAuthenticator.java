@@ -21,9 +21,9 @@ import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows what this peer can prove and what it demands, and turns connections with other peers into authenticated wires.
- * A connection uses mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if it
- * may lead to another machine. Any thread but the loop's.
+ * Authenticates connections with other peers, according to the credentials that this peer has and demands. A connection
+ * uses mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if the connection may
+ * lead to another machine. Any thread but the loop's.
  */
 public final class PeerAuthenticator {
     private final Tls tls;
@@ -64,15 +64,15 @@ public final class PeerAuthenticator {
         return tls.hasSharedKey() || !identity.allowsPlainTcp(isLoopback);
     }
 
-    /** Whether this peer has something to authenticate with that does not come from a login at this URL. */
+    /** Whether this peer has a credential that does not come from a login at this URL. */
     public boolean hasCredentialBesides(ServerAddress url) {
         return tls.hasSharedKey() || logins.view().hasServerBesides(url);
     }
 
     /**
-     * Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only
-     * development logins, which its port grants only within this machine. They give every right, so a peer that
-     * enforces permissions refuses them.
+     * Returns why a login at this peer's own HTTP port does not admit a remote peer, or null if it does. A small peer
+     * supports only development logins, which its port grants only within this machine. They give every right, so a
+     * peer that enforces permissions rejects them.
      */
     @Nullable
     public String whyLoginsAreRefused() {
@@ -87,7 +87,10 @@ public final class PeerAuthenticator {
         }
     }
 
-    /** A device that has just started waits for its first login, in place of failing a connection. */
+    /**
+     * Returns the identity. A device that has just started first waits for its initial login, so that the connection
+     * does not fail.
+     */
     private Identity awaitIdentity(boolean isLoopback) throws IOException {
         if (!tls.hasSharedKey() && serverIdentity == null && mayLeaveMachine()) {
             logins.awaitFirstLogin(isLoopback);

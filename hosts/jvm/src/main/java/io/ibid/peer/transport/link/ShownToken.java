@@ -6,7 +6,9 @@ import io.ibid.runtime.login.ServerLogin;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The token that a link to a server has shown last. The server ends the link when that token expires. Thread-safe. */
+/**
+ * The token that a link to a server has presented last. The server ends the link when that token expires. Thread-safe.
+ */
 public final class ShownToken implements OpenLinks.Validity {
     private final BlockingLogins logins;
     private final ServerAddress server;

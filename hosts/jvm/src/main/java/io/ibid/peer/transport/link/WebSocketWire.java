@@ -19,7 +19,7 @@ import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Frames over a WebSocket that this side has dialled, one binary message each. */
+/** Carries frames over a WebSocket that this side has dialled, as one binary message each. */
 public final class WebSocketWire implements Wire {
     private final ServerAddress address;
 
@@ -49,7 +49,7 @@ public final class WebSocketWire implements Wire {
     }
 
     /**
-     * As {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server
+     * Like {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server
      * or a peer of an earlier release.
      */
     public static @Nullable MessagePipe dialPeer(WebClient client, ServerAddress address) throws IOException {
@@ -143,7 +143,7 @@ public final class WebSocketWire implements Wire {
         refused.run();
     }
 
-    /** The URL was configured and dialled by this side, so the remote peer's word about its role counts. */
+    /** This side has configured and dialled the URL, so it believes the remote peer's claim about its role. */
     @Override
     public Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
         return Grant.unrestricted(claimsServer);

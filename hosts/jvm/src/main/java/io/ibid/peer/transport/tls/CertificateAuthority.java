@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate authority of one server database. It issues the certificates of peers and of the HTTPS listener, and
- * signs revocations. The P-256 key and the certificate of the first one are created at first use and kept together in
- * one owner-only file. {@link Authorities} has its successors. Thread-safe.
+ * signs revocations. The first authority's P-256 key and certificate are created at first use, and kept together in one
+ * owner-only file. {@link Authorities} holds its successors. Thread-safe.
  */
 public final class CertificateAuthority {
     /** The file, relative to the database's folder. */
@@ -56,7 +56,7 @@ public final class CertificateAuthority {
 
     /** A certificate for an HTTPS listener, with its private key. */
     public record HostCertificate(PrivateKey privateKey, List<X509Certificate> chain) {
-        /** Without the key. */
+        /** Omits the key. */
         @Override
         public String toString() {
             return "HostCertificate[" + chain.getFirst().getSerialNumber() + "]";
@@ -97,7 +97,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** The contents of {@link #FILE} for a new authority. */
+    /** Returns the contents of {@link #FILE} for a new authority. */
     public static byte[] generate(String databaseId) {
         try {
             return create(databaseId).getBytes(StandardCharsets.US_ASCII);
@@ -108,7 +108,7 @@ public final class CertificateAuthority {
     }
 
     private static String create(String databaseId) throws GeneralSecurityException {
-        // The random part tells the authorities of two servers with one database id apart in a trust store.
+        // The random part distinguishes the authorities of two servers with one database id in a trust store.
         byte[] name = CertificateBuilder.name(databaseId, "Ibid CA " + Long.toHexString(RANDOM.nextLong()));
         return create(databaseId, name).encode();
     }
@@ -124,8 +124,8 @@ public final class CertificateAuthority {
     }
 
     /**
-     * An authority with a new key. It keeps the name, so that its {@link #crossCertify cross-certificate} does not
-     * count as an intermediate CA.
+     * Creates an authority with a new key. It keeps the name, so that its {@link #crossCertify cross-certificate} does
+     * not count as an intermediate CA.
      */
     CertificateAuthority newSuccessor() {
         try {
@@ -135,7 +135,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** The certificate by which a TLS client that trusts only this authority accepts the successor. */
+    /** Issues the certificate by which a TLS client that trusts only this authority accepts the successor. */
     X509Certificate crossCertify(CertificateAuthority successor) {
         try {
             return authority(name(), successor.certificate.getPublicKey())
@@ -146,7 +146,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** The private key and the certificate, for {@link #parse}. */
+    /** Encodes the private key and the certificate for {@link #parse}. */
     String encode() {
         return Pem.of(privateKey) + Pem.of(certificate);
     }
@@ -163,7 +163,7 @@ public final class CertificateAuthority {
         return new CertificateAuthority(databaseId, key, certificate);
     }
 
-    /** The authority's own certificate, which clients and peers trust. */
+    /** Returns the authority's own certificate, which clients and peers trust. */
     public X509Certificate certificate() {
         return certificate;
     }
@@ -172,7 +172,7 @@ public final class CertificateAuthority {
         return new KeyPair(certificate.getPublicKey(), privateKey);
     }
 
-    /** The public key in the form in which {@link io.ibid.core.env.Signatures#isSigned} takes a signer. */
+    /** Returns the public key in the form that {@link io.ibid.core.env.Signatures#isSigned} expects of a signer. */
     public PeerKey publicKey() {
         return PeerKey.of(PublicPoint.of((ECPublicKey) certificate.getPublicKey()));
     }
@@ -191,8 +191,8 @@ public final class CertificateAuthority {
 
     /**
      * Issues the certificate with which a peer proves its grant to other peers. It is valid as long as the grant is.
-     * Its key usage is client authentication alone, so that no HTTPS client that trusts this authority takes a device
-     * for a web server.
+     * Its key usage is client authentication alone, so that no HTTPS client that trusts this authority mistakes a
+     * device for a web server.
      *
      * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a
      *     point of P-256
@@ -265,8 +265,8 @@ public final class CertificateAuthority {
     }
 
     /**
-     * It is derived from the private key, so it is replicated, restored and retired with this authority, and needs no
-     * storage.
+     * Returns the discovery secret. It is derived from the private key, so it is replicated, restored and retired with
+     * this authority, and needs no storage.
      */
     private SecretKey discoverySecret() {
         SecretKey key = DiscoverySecrets.of(((ECPrivateKey) privateKey).getS().toByteArray());

@@ -108,8 +108,8 @@ final class CertificateBuilder {
     }
 
     /**
-     * The SHA-1 of the key's bits, as RFC 5280 suggests. It must equal the identifier in the certificate of a stored
-     * authority.
+     * Returns the SHA-1 of the key's bits, as RFC 5280 suggests. It must equal the identifier in the certificate of a
+     * stored authority.
      */
     private static byte[] identifierOf(PublicKey key) throws GeneralSecurityException {
         ByteBuffer info = ByteBuffer.wrap(Der.readContent(ByteBuffer.wrap(key.getEncoded())));

@@ -8,8 +8,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys by which the peers of one shared key or one CA recognize each other before they show who they are. They
- * grant no access.
+ * The keys by which the peers of one shared key or one CA recognize each other before they reveal their identities.
+ * They grant no access.
  */
 public final class DiscoverySecrets {
     static final int BYTES = EncodedCredential.DISCOVERY_SECRET_BYTES;
@@ -22,7 +22,7 @@ public final class DiscoverySecrets {
         return new SecretKeySpec(secret, ALGORITHM);
     }
 
-    /** HMAC-SHA256 of the label, a zero byte and the data. Each use of a secret has a label of its own. */
+    /** Returns the HMAC-SHA256 of the label, a zero byte and the data. Each use of a secret has a label of its own. */
     public static byte[] hmac(SecretKey secret, String label, byte[] data) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

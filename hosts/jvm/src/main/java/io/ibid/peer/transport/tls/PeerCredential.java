@@ -20,15 +20,15 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer needs to authenticate with other peers of its server: its certificate, the grant that the certificate
- * vouches for, and the server's CA. The certificate holds only the SHA-256 of the encoded grant. The grant itself
- * travels in HELLO, because permissions may be larger than a TLS handshake message.
+ * The credential with which a peer authenticates to other peers of its server: its certificate, the grant that the
+ * certificate vouches for, and the server's CA. The certificate holds only the SHA-256 of the encoded grant. The grant
+ * itself travels in HELLO, because permissions may be larger than a TLS handshake message.
  *
  * <p>During the overlap of a rotation, the previous CA signs the certificate, and an extension encloses a second one
- * from the new CA. So a peer shows the same certificate to all, whichever of the two CAs they trust.
+ * from the new CA. So a peer presents the same certificate to all peers, whichever of the two CAs they trust.
  *
  * @param successor the enclosed certificate with the new CA; null outside an overlap
- * @param discoverySecret of the CA; null if release 0.2.0 has issued or stored the login
+ * @param discoverySecret the CA's discovery secret; null if release 0.2.0 has issued or stored the login
  */
 public record PeerCredential(
         X509Certificate certificate,
@@ -60,7 +60,7 @@ public record PeerCredential(
         return trusted;
     }
 
-    /** The name of the holder of a certificate that {@link #verify} has returned. */
+    /** Returns the peer key of the holder of a certificate that {@link #verify} has returned. */
     static byte[] peerKeyOf(X509Certificate verified) {
         byte[] retired = extensionOf(verified, EncodedCredential.RETIRED_KEY_OID);
         return retired == null || retired.length < EncodedCredential.CONTENT_OFFSET
@@ -89,8 +89,8 @@ public record PeerCredential(
     }
 
     /**
-     * Null if there is none. The handshake proves the key of the outer certificate, so the enclosed one must have the
-     * same.
+     * Returns the enclosed certificate, or null if there is none. The handshake proves the key of the outer
+     * certificate, so the enclosed one must have the same key.
      */
     private static @Nullable X509Certificate enclosedIn(X509Certificate outer) throws CertificateException {
         byte[] extension = extensionOf(outer, EncodedCredential.SUCCESSOR_OID);
@@ -124,7 +124,10 @@ public record PeerCredential(
         return PeerKey.of(PublicPoint.of((ECPublicKey) authority.getPublicKey()));
     }
 
-    /** One for each trusted CA, the oldest first. A login without them has only its {@link #legacySecrets}. */
+    /**
+     * Returns one secret for each trusted CA, the oldest first. A login without secrets has only its
+     * {@link #legacySecrets}.
+     */
     public List<SecretKey> discoverySecrets() {
         if (discoverySecret == null) {
             return legacySecrets();
@@ -134,7 +137,7 @@ public record PeerCredential(
                 : List.of(discoverySecret, successor.discoverySecrets().getFirst());
     }
 
-    /** What release 0.2.0 uses as a discovery secret: the public key of each trusted CA, the oldest first. */
+    /** Returns the discovery secrets of release 0.2.0: the public key of each trusted CA, the oldest first. */
     public List<SecretKey> legacySecrets() {
         return authorityKeys().reversed().stream()
                 .map(key -> DiscoverySecrets.of(key.bytes()))

@@ -24,7 +24,7 @@ public final class Pem {
         }
     }
 
-    /** The key in PKCS#8. */
+    /** Encodes the key in PKCS#8. */
     public static String of(PrivateKey key) {
         return PemBlocks.write(PRIVATE_KEY, key.getEncoded());
     }
