@@ -26,6 +26,7 @@ final class AttachmentLab {
     static final int CHUNK = 64 << 10;
 
     private static final int CHANNEL = 2;
+    private static final int ASK = 7;
     private static final int DATA = 8;
 
     final Lab lab;
@@ -57,6 +58,10 @@ final class AttachmentLab {
                 }
             }
         });
+    }
+
+    static boolean isAsk(byte[] frame) {
+        return frame[0] == CHANNEL && frame[2] == ASK;
     }
 
     void lies(SimulatedPeer peer) {

@@ -119,6 +119,35 @@ class AttachmentTest {
     }
 
     @Test
+    void a_source_is_not_asked_again_for_a_chunk_when_another_source_of_it_dies() {
+        SimulatedPeer one = scenario.peer();
+        SimulatedPeer other = scenario.peer(one);
+        byte[] photo = bytes(3 * CHUNK);
+        Blob blob = scenario.share(one, photo);
+        scenario.add(other, photo);
+        SimulatedPeer wants = scenario.peer(one, other);
+        scenario.lab.run(2_000);
+        // The first source is asked for all chunks, and the idle second one for one of them. Neither response arrives.
+        List<SimulatedPeer> asked = new ArrayList<>();
+        scenario.lab.network.addTap((from, to, frame) -> {
+            if (AttachmentLab.isAsk(frame) && asked.size() < 2) {
+                asked.add(to.equals(one.address()) ? one : other);
+                scenario.lab.network.cut(to, from);
+            }
+        });
+        AttachmentLab.Watched fetch = scenario.fetch(wants, blob);
+        scenario.lab.run(500);
+        assertThat(asked).containsExactlyInAnyOrder(one, other);
+        asked.getFirst().die(false);
+        scenario.lab.network.heal(asked.getFirst().address(), wants.address());
+        scenario.lab.run(500);
+        scenario.lab.network.healAll();
+        scenario.lab.run(5_000);
+        assertThat(fetch.completed).isNotNull();
+        assertThat(scenario.flowedBytes(asked.getLast(), wants)).isLessThan(4 * CHUNK);
+    }
+
+    @Test
     void a_lying_source_costs_what_it_was_asked_for_and_is_named() {
         SimulatedPeer honest = scenario.peer();
         SimulatedPeer liar = scenario.peer(honest);
