@@ -25,25 +25,25 @@ public enum ChannelId {
         this.subject = subject;
     }
 
-    /** The first byte of the channel's frames. */
+    /** Returns the first byte of the channel's frames. */
     public int number() {
         return number;
     }
 
-    /** The channel's name in error messages. */
+    /** Returns the channel's name for error messages. */
     public String label() {
         return "the channel of " + subject;
     }
 
-    /** A frame that has only its header so far. */
+    /** Returns a new frame that has only its header. */
     public ByteWriter newFrame(int capacity) {
         return new ByteWriter(capacity).u8(number).u8(VERSION);
     }
 
     /**
-     * Reads what follows the header.
+     * Returns a reader of the bytes after the header.
      *
-     * @throws MalformedException when the header is missing, or names another channel or version
+     * @throws MalformedException if the header is missing, or names another channel or version
      */
     public ByteReader body(byte[] frame) {
         if (frame.length < HEADER_BYTES || frame[0] != number || frame[1] != VERSION) {

@@ -10,75 +10,76 @@ import java.util.function.Predicate;
 /** The link to one remote peer, as the side channels see it. Loop only. */
 public interface ChannelLink {
 
-    /** The key of the remote peer. */
     PeerKey peerKey();
 
-    /** What the transport has verified about the remote peer. */
+    /** Returns the identity and the rights that the transport has verified for the remote peer. */
     Grant grant();
 
     default boolean isServer() {
         return grant().isServer();
     }
 
-    /** Whether this peer is a regional server, and the remote peer its upstream. */
+    /** Returns whether this peer is a regional server, and the remote peer is its upstream. */
     default boolean isUpstream() {
         return false;
     }
 
-    /** Whether the remote peer exchanges revocations, and vouches for references to attachments. */
+    /** Returns whether the remote peer exchanges revocations, and vouches for references to attachments. */
     boolean usesLogins();
 
-    /** Whether the remote peer relays circuits and, if it is a server, accepts reports of the mesh. */
+    /** Returns whether the remote peer relays circuits and, if it is a server, accepts reports of the mesh. */
     boolean supportsRouting();
 
-    /** Whether the remote peer answers offers of attachments with receipts, and sends the rest of a chunk. */
+    /** Returns whether the remote peer responds to offers of blobs with receipts, and can send the rest of a chunk. */
     default boolean sendsReceipts() {
         return false;
     }
 
-    /** Whether the remote peer has the channel of losses. */
+    /** Returns whether the remote peer supports the side channel for losses. */
     default boolean reportsLosses() {
         return false;
     }
 
-    /** Whether this side dialled, and so chose the remote peer. */
+    /** Returns whether this side dialled, and so chose the remote peer. */
     boolean isDialler();
 
     /** See {@link io.ibid.core.env.Link#transport}. */
     String transport();
 
-    /** Queues one frame; no effect after the session has ended. */
+    /** Queues one frame. Does nothing after the session has ended. */
     void send(byte[] frame);
 
-    /** The bytes queued on the link, on all channels. */
+    /** Returns the bytes that are queued on the link, for all channels. */
     long queuedBytes();
 
     /**
-     * The most bytes that the next piece of bulk data may have, so that documents do not wait behind it. If it is 0,
-     * the handler gets {@code drained} once there is capacity.
+     * Returns the largest size of the next piece of bulk data that keeps documents from waiting behind it. If that is
+     * 0, {@code drained} is called on the handler once there is capacity.
      */
     default int bulkAllowance() {
         return Integer.MAX_VALUE;
     }
 
-    /** As {@link #send}, and counts the frame against {@link #bulkAllowance}. */
+    /** Works like {@link #send}, and counts the frame against {@link #bulkAllowance}. */
     default void sendBulk(byte[] frame) {
         send(frame);
     }
 
-    /** Whether the sync scope of the collection includes the remote peer. */
+    /** Returns whether the sync scope of the collection includes the remote peer. */
     boolean isInScope(String collection);
 
-    /** Whether the remote peer may read the document. */
+    /** Returns whether the remote peer may read the document. */
     boolean mayRead(DocumentKey key);
 
-    /** Whether the remote peer may change the document. */
+    /** Returns whether the remote peer may change the document. */
     boolean mayWrite(DocumentKey key);
 
-    /** The store that the remote peer's changes come from. */
+    /** Returns the id of the remote peer's store. */
     StoreId storeId();
 
-    /** Accepts the actors under which that store writes. It is costly, so keep the result. */
+    /**
+     * Returns a test for the actors under which the remote peer's store writes. The call is costly, so keep its result.
+     */
     default Predicate<Actor> deriveActors() {
         return actor -> false;
     }

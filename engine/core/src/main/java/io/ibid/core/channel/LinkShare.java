@@ -9,7 +9,7 @@ import io.ibid.core.threshold.Threshold;
 public final class LinkShare {
     private final ChannelLink link;
     private final Threshold limit;
-    /** At most this much of what the link has queued was sent here. */
+    /** An upper bound of this channel's part of the link's queue. */
     private long queuedBytes;
 
     public LinkShare(ChannelLink link, Threshold limit) {
@@ -17,7 +17,9 @@ public final class LinkShare {
         this.limit = limit;
     }
 
-    /** If there is none, {@link SideChannel.Handler#drained} will follow. */
+    /**
+     * Returns whether the channel may queue a frame. If it may not, {@link SideChannel.Handler#drained} will follow.
+     */
     public boolean hasRoom() {
         queuedBytes = Math.min(queuedBytes, link.queuedBytes());
         return !limit.isReachedBy(queuedBytes);
@@ -34,7 +36,7 @@ public final class LinkShare {
         link.sendBulk(frame);
     }
 
-    /** The link has sent everything that was queued. */
+    /** Resets the count, because the link has sent its whole queue. */
     public void drained() {
         queuedBytes = 0;
     }

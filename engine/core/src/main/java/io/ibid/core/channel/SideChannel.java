@@ -7,14 +7,17 @@ public interface SideChannel {
 
     ChannelId id();
 
-    /** Bytes to send with our HELLO, for an application at the other end that approves connections; empty for none. */
+    /**
+     * Returns the bytes to send with this peer's HELLO, for a remote application that approves connections. They may be
+     * empty.
+     */
     default byte[] introduction() {
         return new byte[0];
     }
 
     /**
-     * Starts the protocol with a remote peer whose handshake is complete. If this throws, the channel keeps nothing of
-     * the link.
+     * Starts the protocol with a remote peer whose handshake is complete. If this throws, the channel must keep no
+     * reference to the link.
      */
     Handler open(ChannelLink link);
 

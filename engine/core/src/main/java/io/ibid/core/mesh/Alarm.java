@@ -18,7 +18,7 @@ final class Alarm {
         this.task = task;
     }
 
-    /** {@link Long#MAX_VALUE} requests nothing. */
+    /** Requests a run at this time. {@link Long#MAX_VALUE} requests none. */
     void wakeAt(long atMs) {
         if (atMs < dueMs) {
             cancel();

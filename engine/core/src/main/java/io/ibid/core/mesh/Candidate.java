@@ -5,12 +5,12 @@ import io.ibid.core.env.PeerKey;
 import java.util.List;
 
 /**
- * A discovered peer, which the {@link ConnectionChooser} may connect to. Nothing in it is trusted: the handshake
- * decides who is there. Immutable.
+ * A discovered peer, which the {@link ConnectionChooser} may connect to. None of its fields is trusted, because only
+ * the handshake identifies a peer. Immutable.
  *
- * @param addresses as {@link io.ibid.core.env.Links#dial} takes them, best first; at least one
- * @param keyPrefix the text of the peer's key ({@link PeerKey#toString}) or its beginning; empty if unknown, and then
- *     the peer is dialed once to learn it
+ * @param addresses one or more addresses for {@link io.ibid.core.env.Links#dial}, the best first
+ * @param keyPrefix the text of the peer's key ({@link PeerKey#toString}) or its beginning. If it is empty, the peer is
+ *     dialed once to learn the key
  * @param profile the kind of link that the addresses lead to
  * @param isForced whether to connect even if the mesh does not need the link
  */
@@ -23,7 +23,7 @@ public record Candidate(List<String> addresses, String keyPrefix, LinkProfile pr
         }
     }
 
-    /** A peer on the LAN that is dialed if the mesh needs the link. */
+    /** Returns a candidate on the LAN, which is dialed only if the mesh needs the link. */
     public static Candidate onLan(List<String> addresses, String keyPrefix) {
         return new Candidate(addresses, keyPrefix, LinkProfile.LAN, false);
     }

@@ -5,11 +5,11 @@ import io.ibid.core.env.PeerKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of a discovered peer. Immutable.
+ * The connection state of a discovered peer. Immutable.
  *
- * @param source who reported the candidate, such as {@code mdns}
- * @param peer its key, once a handshake or the presence graph has shown it
- * @param address where a dial last succeeded; empty if none has
+ * @param source the discovery that reported the candidate, such as {@code mdns}
+ * @param peer the peer's key, once a handshake or the presence graph has shown it
+ * @param address the address of the last successful dial; empty if there was none
  * @param failure why the last attempt failed; null if it did not
  */
 public record CandidateStatus(
@@ -25,7 +25,7 @@ public record CandidateStatus(
         CONNECTED,
         /** The mesh reaches the peer through others. */
         RELAYED,
-        /** The peer is not in the mesh, and is being dialed or waits for its turn. */
+        /** The peer is not in the mesh, and its dial is in flight or scheduled. */
         PENDING,
         /** The peer is not in the mesh, and no connection to its addresses could be made. It is retried. */
         UNREACHABLE,

@@ -18,17 +18,17 @@ public record ChooserSettings(
         return profile == LinkProfile.BLUETOOTH_LE;
     }
 
-    /** The hard limit of discovered links of this kind. */
+    /** Returns the hard limit of discovered links of this kind. */
     public long limit(LinkProfile profile) {
         return isBluetooth(profile) ? bluetoothLinksMax : lanLinksMax;
     }
 
-    /** The name of the parameter that sets {@link #limit}. */
+    /** Returns the name of the parameter that sets {@link #limit}. */
     public static String limitName(LinkProfile profile) {
         return isBluetooth(profile) ? "mesh_chooser_max_active_ble_clients" : "mesh_chooser_max_wlan_connections";
     }
 
-    /** The links that count towards the same {@link #limit} as a link of this kind. */
+    /** Returns the links that count towards the same {@link #limit} as a link of this kind. */
     public static List<Neighbor> counted(List<Neighbor> neighbors, LinkProfile profile) {
         return neighbors.stream()
                 .filter(neighbor -> neighbor.isDiscovered() && isBluetooth(neighbor.profile()) == isBluetooth(profile))

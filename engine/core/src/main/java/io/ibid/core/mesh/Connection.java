@@ -5,11 +5,11 @@ import io.ibid.core.env.PeerKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link, as the peer at its other end tells of it.
+ * A link to a peer, as the peer at its other end announces it.
  *
- * @param transport what carries it, see {@link io.ibid.core.env.Link#transport}
- * @param rights of {@code peer}, as the other end has verified them in the handshake; null without a login, or if that
- *     end does not say
+ * @param transport see {@link io.ibid.core.env.Link#transport}
+ * @param rights the rights of {@code peer} that the other end has verified in the handshake; null without a login, or
+ *     if that end announces none
  */
 public record Connection(
         PeerKey peer, String transport, @Nullable Rights rights) {

@@ -132,7 +132,7 @@ public final class ConnectionChooser {
         resetBackoff();
     }
 
-    /** Dials without regard to earlier failures, because their cause may be gone. */
+    /** Forgets the failures of earlier dials, because their cause may be gone. */
     public void resetBackoff() {
         peers.forEach(peer -> peer.resetBackoff(clock.monotonicMs()));
         meshChanged();
@@ -143,7 +143,7 @@ public final class ConnectionChooser {
         meshChanged();
     }
 
-    /** Applies this peer's new login. Dials without regard to earlier failures, because their cause may be gone. */
+    /** Applies this peer's new login, and forgets the failures of earlier dials, because their cause may be gone. */
     public void setLogin(Grant grant) {
         own = new Flow.End(own.subscriptions(), KnownRights.own(Rights.ofLogin(grant)));
         resetBackoff();
@@ -157,7 +157,9 @@ public final class ConnectionChooser {
         disconnect(transport -> true, reason);
     }
 
-    /** As {@link #disconnectAll}, for the links of some {@linkplain io.ibid.core.env.Link#transport transports}. */
+    /**
+     * Works like {@link #disconnectAll}, for the links of some {@linkplain io.ibid.core.env.Link#transport transports}.
+     */
     public void disconnect(Predicate<String> transports, String reason) {
         dialing.forEach(peer -> peer.cancelDial(transports));
         links.disconnect(transports, reason);
@@ -172,7 +174,10 @@ public final class ConnectionChooser {
         gates.remove(source);
     }
 
-    /** Costs nothing while this peer has no candidate, radio or discovered link. */
+    /**
+     * Schedules an evaluation of the rule. That costs nothing while this peer has no candidate, radio or discovered
+     * link.
+     */
     public void meshChanged() {
         if (!peers.isEmpty() || !gates.isEmpty() || links.hasDiscoveredLinks()) {
             evaluation.wakeAt(clock.monotonicMs() + BATCH_MS);
@@ -186,7 +191,7 @@ public final class ConnectionChooser {
         return syncGroup;
     }
 
-    /** Any thread. The candidates of all sources. */
+    /** Returns the states of the candidates of all sources. Any thread. */
     public List<CandidateStatus> statuses() {
         return peers.stream().map(DiscoveredPeer::status).toList();
     }
@@ -209,7 +214,7 @@ public final class ConnectionChooser {
 
     // ---- deciding
 
-    /** Makes at most one move, because each changes what the others should be. */
+    /** Makes at most one move, because each move changes which others are right. */
     private void evaluate() {
         long nowMs = clock.monotonicMs();
         ConnectionRule rule = consultRule(nowMs);
@@ -239,8 +244,8 @@ public final class ConnectionChooser {
     }
 
     /**
-     * Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes
-     * dialable.
+     * Passes all discovered peers to the rule, publishes their states, and sets the timer for the first peer that
+     * becomes dialable.
      */
     private ConnectionRule consultRule(long nowMs) {
         MeshTopology mesh = topology.get();
@@ -269,8 +274,8 @@ public final class ConnectionChooser {
     }
 
     /**
-     * Paces the first contact, which has no delay of its own. A dial to a dead address takes seconds, so the next does
-     * not wait for its end. Sources do not wait for each other at all.
+     * Paces the dials of a first contact, which has no other delay. A dial to a dead address takes seconds, so the next
+     * dial does not wait for its end. Each source is paced separately.
      */
     private long nextTurnMs(String source, long nowMs) {
         return dialing.stream()
@@ -290,8 +295,8 @@ public final class ConnectionChooser {
     }
 
     /**
-     * When many peers see the same outsider, the one with the smallest hash dials first, and twice as many with each
-     * step.
+     * Returns the delay of a move. When many peers see the same outsider, the one with the smallest hash dials first,
+     * and twice as many follow with each step.
      */
     private long delayMs(Reason reason, Move move, ConnectionRule rule) {
         return switch (reason) {

@@ -60,7 +60,7 @@ final class ConnectionRule {
         /** The candidate's key is unknown, so only a dial can tell whether it is outside the mesh. */
         PROBE,
         /**
-         * A bridge or a probe has failed before. These take turns of their own, so that dead addresses delay no other
+         * A bridge or a probe has failed before. Retries are paced separately, so that dead addresses delay no other
          * peer.
          */
         RETRY,
@@ -97,13 +97,13 @@ final class ConnectionRule {
     private final int meshSize;
     private final long nowMs;
 
-    /** The links to other devices, discovered or not. */
+    /** The number of links to other devices, discovered or not. */
     private final int degree;
 
     private final boolean hasLanRoom;
     private final boolean hasBluetoothRoom;
 
-    // The options, by where the mesh has them.
+    // The options, grouped by their place in the mesh.
     private final List<Option> outside = new ArrayList<>();
     private final List<Option> relayed = new ArrayList<>();
     private final List<Option> upgrades = new ArrayList<>();
@@ -136,10 +136,10 @@ final class ConnectionRule {
     }
 
     /**
-     * Adds a discovered peer to those that the rule chooses from, and returns where the mesh has it.
+     * Adds a discovered peer to the rule's options, and returns its place in the mesh.
      *
-     * @param isDialable false while it backs off or must wait for other dials
-     * @param isWeak whether its radio signal is weak
+     * @param isDialable false while the peer's backoff runs, or it must wait for other dials
+     * @param isWeak whether the peer's radio signal is weak
      */
     State consider(DiscoveredPeer peer, boolean isDialable, boolean isWeak) {
         Option option = new Option(peer, topology.number(peer.key()), isWeak);
@@ -191,7 +191,7 @@ final class ConnectionRule {
         };
     }
 
-    /** Whether a probe that has found this peer should keep its link. */
+    /** Returns whether a probe that has found this peer should keep its link. */
     boolean wantsLinkTo(PeerKey peer) {
         return degree < targetDegree() || paths.hopsTo(topology.number(peer)) == MeshTopology.ABSENT;
     }
@@ -223,7 +223,10 @@ final class ConnectionRule {
                 && option.peer().candidate().keyPrefix().isEmpty();
     }
 
-    /** A link that is needed may be the last free one of either peer; one that is only wanted may not. */
+    /**
+     * Proposes a link for a flow. A needed link may take the last free place of either peer, but a link that is only
+     * wanted may not.
+     */
     private @Nullable Move overlap() {
         Move needed = first(
                 relayed.stream().filter(option -> paths.needsLinkTo(option.node())),
@@ -263,7 +266,10 @@ final class ConnectionRule {
                         .thenComparing(BEST_FIRST));
     }
 
-    /** The options for a link that the mesh can do without. Neither end may have a reason to close it again. */
+    /**
+     * Returns the options for a link that the mesh does not need. Neither end may have a reason to close that link
+     * again.
+     */
     private Stream<Option> optional(Predicate<Option> isUseful) {
         long lanLinks = count(LinkProfile.LAN);
         long bluetoothLinks = count(LinkProfile.BLUETOOTH_LE);
@@ -289,12 +295,12 @@ final class ConnectionRule {
 
     // ---- closing
 
-    /** What closing a link would cost, in ascending order. */
+    /** The costs of closing a link, in ascending order. */
     private enum Loss {
         NOTHING,
         POSSIBLE_OVERLAP,
         LONG_DETOUR,
-        /** The path or the documents between the two peers. */
+        /** The two peers would lose their path, or the flow of documents between them. */
         NEEDED,
         FORCED
     }
@@ -311,7 +317,8 @@ final class ConnectionRule {
     }
 
     /**
-     * Without the whole graph, a peer would take the neighbor that it has dropped for an outsider, and dial it again.
+     * Proposes a link to close. That needs the whole graph, or a peer would mistake the dropped neighbor for an
+     * outsider, and dial it again.
      */
     private @Nullable Move trim() {
         for (LinkProfile profile : List.of(LinkProfile.BLUETOOTH_LE, LinkProfile.LAN)) {
@@ -362,7 +369,9 @@ final class ConnectionRule {
         return ChooserSettings.counted(neighbors, profile).size();
     }
 
-    /** One below the hard limit at most, so that a newcomer finds capacity. */
+    /**
+     * Returns the degree above which links are closed. It is below the hard limit, so that a newcomer finds capacity.
+     */
     private long trimDegree(LinkProfile profile) {
         if (ChooserSettings.isBluetooth(profile) && settings.avoidsRedundantBluetooth()) {
             return 0;

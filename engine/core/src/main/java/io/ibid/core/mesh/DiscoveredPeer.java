@@ -40,7 +40,7 @@ final class DiscoveredPeer {
     private long edgeHash;
     private String address = "";
 
-    /** Consecutive attempts that failed, or whose link did not last. */
+    /** The number of consecutive attempts that failed, or whose link did not last. */
     private int failures;
 
     private @Nullable ConnectionFailure lastFailure;
@@ -67,7 +67,8 @@ final class DiscoveredPeer {
     }
 
     /**
-     * A pseudo-random number from 0 that both ends of a link compute alike. It breaks ties without favoring any peer.
+     * Returns a non-negative pseudo-random number that both ends of a link compute alike. It breaks ties without
+     * favoring any peer.
      */
     static long edgeHash(PeerKey a, PeerKey b) {
         return mix(mix(a) + mix(b), 0);
@@ -133,7 +134,7 @@ final class DiscoveredPeer {
         phase = new Idle(nowMs + Math.max(outcome.retryAfterMs(), delayMs - randomness.below(delayMs / 4 + 1)));
     }
 
-    /** Most outages are short, so the cap is low at first. */
+    /** Returns the backoff. Most outages are short, so its cap is low at first. */
     private long backoffMs() {
         long doubledMs = failures == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(failures - 1, Short.SIZE);
         return TransportThreshold.SHORT_OUTAGE_FAILURES.isExceededBy(failures)
@@ -141,7 +142,7 @@ final class DiscoveredPeer {
                 : TransportThreshold.SHORT_BACKOFF_MS.cap(doubledMs);
     }
 
-    /** Discards the failures, because something has changed that may have caused them. */
+    /** Forgets the failures, because their cause may be gone. */
     void resetBackoff(long nowMs) {
         failures = 0;
         lastFailure = null;
@@ -179,7 +180,10 @@ final class DiscoveredPeer {
         return lastFailure;
     }
 
-    /** When it may be dialed; {@link Long#MAX_VALUE} during an attempt, and for this peer itself. */
+    /**
+     * Returns the time from which the peer may be dialed; {@link Long#MAX_VALUE} during an attempt, and for this peer
+     * itself.
+     */
     long dueMs() {
         return phase instanceof Idle(long dueMs) && !self.equals(key) ? dueMs : Long.MAX_VALUE;
     }
@@ -188,12 +192,12 @@ final class DiscoveredPeer {
         return phase instanceof Dialing;
     }
 
-    /** When the pending dial began; {@link Long#MIN_VALUE} if there is none. */
+    /** Returns the time at which the pending dial began, or {@link Long#MIN_VALUE} if there is none. */
     long dialingSinceMs() {
         return phase instanceof Dialing dial ? dial.sinceMs() : Long.MIN_VALUE;
     }
 
-    /** Whether it has recently refused or closed a link that it had no capacity or no use for. */
+    /** Returns whether the peer has recently rejected or closed a link for which it had no capacity or no use. */
     boolean hasDeclined(long nowMs) {
         return declinedUntilMs != Long.MIN_VALUE && !TransportThreshold.DECLINED_MS.observe(nowMs >= declinedUntilMs);
     }
@@ -208,7 +212,7 @@ final class DiscoveredPeer {
     }
 
     /**
-     * @param place where the mesh has the peer: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no
+     * @param place the peer's place in the mesh: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no
      *     capacity for it
      */
     void publishStatus(State place) {

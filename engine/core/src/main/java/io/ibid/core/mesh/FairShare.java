@@ -20,7 +20,7 @@ final class FairShare<T> {
         private final @Nullable T item;
         private final long size;
         private final List<Branch> children = new ArrayList<>();
-        /** The size with that of all descendants. */
+        /** The size of this branch and all its descendants. */
         private long total;
 
         private long allowance;
@@ -55,7 +55,7 @@ final class FairShare<T> {
         return root;
     }
 
-    /** The items that must go for the others to fit into the budget. Call it once. */
+    /** Returns the items that must be removed for the others to fit into the budget. It may be called only once. */
     List<T> surplus(long budget) {
         for (Branch branch : branches.reversed()) {
             branch.total += branch.size;

@@ -15,7 +15,7 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
 
     /** How much the two peers need a path for a flow, in ascending order. */
     enum Need {
-        /** They may or may not have documents for each other. */
+        /** The two peers may or may not have documents for each other. */
         POSSIBLE,
         /**
          * Their rights overlap, but such peers do not relay for each other: their filters differ, or the receiver may
@@ -27,10 +27,13 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
 
     record Wanted(Flow flow, Need need) {}
 
-    /** What a peer wants and may have. */
+    /** The subscriptions and the rights of one peer. */
     record End(SubscriptionSummary subscriptions, KnownRights rights) {
 
-        /** A document that both topics select passes through a peer that subscribes to either. */
+        /**
+         * Returns whether this peer relays the flow. A document that both topics select passes through a peer that
+         * subscribes to either.
+         */
         boolean relays(Flow flow) {
             return (subscriptions.relays(flow.one) || subscriptions.relays(flow.other))
                     && rights.relays(flow.collection(), flow.ids, flow.isFromServer);
@@ -41,7 +44,7 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
         return one.collection();
     }
 
-    /** The flows between two peers, in both directions. */
+    /** Returns the flows between two peers, in both directions. */
     static List<Wanted> between(End a, End b) {
         List<Wanted> flows = new ArrayList<>(0);
         for (Topic one : a.subscriptions.topics()) {
@@ -54,7 +57,7 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
         return flows;
     }
 
-    /** Adds the parts of what two topics select that one peer may hand over and the other may read. */
+    /** Adds the parts of a selected flow that one peer may send and the other may read. */
     private static void addAllowed(List<Wanted> flows, Flow selected, KnownRights a, KnownRights b) {
         int collection = selected.collection();
         Rights ofA = a.credible();
@@ -105,7 +108,8 @@ record Flow(Topic one, Topic other, IdSet ids, boolean isFromServer) {
     }
 
     /**
-     * The flow as far as relays with the first topic carry it. The searches for all remote topics can share this one.
+     * Returns the part of the flow that relays with the first topic carry. The searches for all remote topics can share
+     * it.
      */
     Flow withoutOtherTopic() {
         return new Flow(one, one, ids, isFromServer);

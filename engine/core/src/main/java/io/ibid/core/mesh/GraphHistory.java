@@ -30,7 +30,7 @@ public final class GraphHistory {
     /** Oldest first. */
     private final List<Loss> losses;
 
-    /** When each of the graph's new members has joined. */
+    /** The time at which each new member of the graph has joined. */
     private final Map<PeerKey, Long> arrivals;
 
     private GraphHistory(PeerKey own, List<Loss> losses, Map<PeerKey, Long> arrivals) {
@@ -43,7 +43,7 @@ public final class GraphHistory {
         return new GraphHistory(own, List.of(), Collections.emptyMap());
     }
 
-    /** Returns a copy without what is no longer recent. */
+    /** Returns a copy without the changes that are no longer recent. */
     GraphHistory at(long nowMs) {
         GraphHistory recent = new GraphHistory(own, new ArrayList<>(losses), new LinkedHashMap<>(arrivals));
         recent.losses.removeIf(loss -> RECONNECT_MS.isReachedBy(nowMs - loss.atMs()));
@@ -98,14 +98,14 @@ public final class GraphHistory {
     }
 
     /**
-     * Whether the peer has joined the mesh so lately that it may still be choosing its links. One that returns is not
-     * new.
+     * Returns whether the peer has joined the mesh so recently that it may still be choosing its links. A peer that
+     * returns is not new.
      */
     public boolean isNew(PeerKey peer) {
         return arrivals.containsKey(peer);
     }
 
-    /** The graph as it would be if the lost links, and the peers behind them, were back. */
+    /** Returns the graph as it would be if the lost links, and the peers behind them, were back. */
     public PresenceGraph withLostLinks(PresenceGraph graph) {
         SortedMap<PeerKey, Member> members = new TreeMap<>();
         members.put(own, self(graph));

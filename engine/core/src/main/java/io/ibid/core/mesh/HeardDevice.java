@@ -30,13 +30,16 @@ final class HeardDevice {
     private String handle = "";
     private long handleSeenMs;
 
-    /** Oldest first. A stranger can replay a token, so a handle whose dial has failed gives way to another. */
+    /**
+     * The handles whose dial has failed, oldest first. A stranger can replay a token, so another handle replaces such a
+     * one.
+     */
     private final Deque<String> failedHandles = new ArrayDeque<>();
 
-    /** The radio's time of listening at the last sign of the device. */
+    /** How long the radio had listened in total when it last noticed the device. */
     private long listenedMs;
 
-    /** Since when the device has been in range without a link. */
+    /** The time since which the device has been in range without a link. */
     private long unlinkedSinceMs;
 
     /** False from a failed dial or a lost link until the next sighting. */
@@ -107,7 +110,7 @@ final class HeardDevice {
                 && !TransportThreshold.FRESH_SIGHTING_MS.isExceededBy((nowMs - sighting.lastSeenMs()) / stretch);
     }
 
-    /** When the peer with this prefix may dial the device. */
+    /** Returns the time from which the peer with this prefix may dial the device. */
     long turnMs(int ownPrefix, long nowMs) {
         return ownPrefix < prefix || TransportThreshold.YIELD_MS.isReachedBy(nowMs - unlinkedSinceMs)
                 ? nowMs

@@ -9,28 +9,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What presence tells about the rights of one peer. A peer announces its own rights, and also those that it has
+ * The rights of one peer, as presence reports them. A peer announces its own rights, and also those that it has
  * verified in the certificates of its neighbors. So one honest neighbor exposes a peer that claims too much, and
  * reveals the rights of a peer whose version announces none. A peer that lies about its neighbors can only make the
  * mesh bypass them. Immutable.
  *
- * @param rights null if the peer has a login and nobody has said what it allows
+ * @param rights null if the peer has a login whose rights no peer has announced
  * @param isConfirmed whether a neighbor has verified these rights
  * @param isDisputed whether a neighbor has verified other rights
- * @param isAnnounced whether the peer announces rights itself, as those do that pass on entries which a server has
+ * @param isAnnounced whether the peer announces its rights itself. Only such peers relay the entries that a server has
  *     signed
  */
 public record KnownRights(@Nullable Rights rights, boolean isConfirmed, boolean isDisputed, boolean isAnnounced) {
 
-    /** A peer without a login. */
+    /** The rights of a peer without a login. */
     public static final KnownRights UNRESTRICTED = new KnownRights(Rights.ALL, false, false, false);
 
-    /** The rights of this peer itself. */
+    /** Returns the rights of this peer itself. */
     public static KnownRights own(@Nullable Rights rights) {
         return rights == null ? UNRESTRICTED : new KnownRights(rights, true, false, true);
     }
 
-    /** The rights of every member of the graph. What this peer has verified itself overrules all that others say. */
+    /**
+     * Returns the rights of every member of the graph. Rights that this peer has verified itself overrule the
+     * announcements of others.
+     */
     public static Map<PeerKey, KnownRights> of(PresenceGraph graph) {
         Map<PeerKey, KnownRights> known = new LinkedHashMap<>();
         for (Member member : graph.others()) {
@@ -66,8 +69,8 @@ public record KnownRights(@Nullable Rights rights, boolean isConfirmed, boolean 
     }
 
     /**
-     * The rights by which the peer deserves links. Null if they are unknown, or if all neighbors that speak of them
-     * contradict the peer.
+     * Returns the rights that count for choosing links to the peer. Returns null if they are unknown, or if all
+     * neighbors that announce them contradict the peer.
      */
     @Nullable
     Rights credible() {
@@ -75,9 +78,9 @@ public record KnownRights(@Nullable Rights rights, boolean isConfirmed, boolean 
     }
 
     /**
-     * Whether the peer can be relied on to pass on these documents, if it subscribes to them.
+     * Returns whether the peer reliably relays these documents, provided that it subscribes to them.
      *
-     * @param isFromServer whether a server has signed them, so that the right to read is enough
+     * @param isFromServer whether a server has signed the documents, so that the right to read is enough
      */
     boolean relays(int collection, IdSet ids, boolean isFromServer) {
         if (rights == null || isDisputed) {

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /** The links of a peer, as far as the {@link ConnectionChooser} reads and changes them. Loop only. */
 public interface MeshLinks {
 
-    /** Whether sync is started. */
+    /** Returns whether sync is started. */
     boolean isRunning();
 
-    /** One for each remote peer with an open link. */
+    /** Returns one neighbor for each remote peer with an open link. */
     List<Neighbor> neighbors();
 
     boolean hasDiscoveredLinks();
 
-    /** Sets who is called when a link has opened or closed, and when sync has started or stopped. */
+    /** Sets the listener that runs when a link has opened or closed, and when sync has started or stopped. */
     void whenChanged(Runnable listener);
 
-    /** Sets what the handshakes of discovered links check from now on. */
+    /** Sets the limits and the sync group that the handshakes of discovered links check from now on. */
     void configure(ChooserSettings settings, long syncGroup);
 
     /** Makes one attempt to connect. The listener is never called before this method returns. */

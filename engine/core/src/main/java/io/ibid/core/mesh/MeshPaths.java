@@ -34,7 +34,7 @@ final class MeshPaths {
         this.hops = topology.hops(first, node -> node != self);
     }
 
-    /** The paths that would remain without the link to this neighbor. */
+    /** Returns the paths that would remain without the link to this neighbor. */
     MeshPaths withoutLinkTo(int neighbor) {
         return new MeshPaths(
                 topology,
@@ -49,7 +49,7 @@ final class MeshPaths {
         return node == MeshTopology.ABSENT ? MeshTopology.ABSENT : hops[node];
     }
 
-    /** The number of peers that can be reached, this one included. */
+    /** Returns the number of reachable peers, including this one. */
     int meshSize() {
         int size = 1;
         for (int node = 0; node < hops.length; node++) {
@@ -62,7 +62,7 @@ final class MeshPaths {
         return Arrays.stream(hops).max().orElse(0);
     }
 
-    /** The neighbor's other neighbors, if all paths to them lead through it. */
+    /** Returns those of the neighbor's neighbors to which all paths lead through it. */
     int[] onlyBehind(int neighbor) {
         int[] around = topology.hops(first, node -> node != self && node != neighbor);
         return Arrays.stream(topology.neighbors(neighbor))
@@ -70,17 +70,17 @@ final class MeshPaths {
                 .toArray();
     }
 
-    /** Whether this peer and that one may have documents for each other. */
+    /** Returns whether this peer and the node may have documents for each other. */
     boolean sharesDocumentsWith(int node) {
         return !Flow.between(own, topology.end(node)).isEmpty();
     }
 
-    /** Whether no path carries some documents that this peer and that one may have for each other. */
+    /** Returns whether this peer and the node may have documents for each other that no path carries. */
     boolean wantsLinkTo(int node) {
         return Flow.between(own, topology.end(node)).stream().anyMatch(wanted -> !carries(node, wanted.flow()));
     }
 
-    /** As {@link #wantsLinkTo}, for the documents that are worth the last free link of either peer. */
+    /** Works like {@link #wantsLinkTo}, for the documents that are worth the last free link of either peer. */
     boolean needsLinkTo(int node) {
         for (Flow.Wanted wanted : Flow.between(own, topology.end(node))) {
             if (wanted.need() != Need.POSSIBLE
@@ -94,8 +94,8 @@ final class MeshPaths {
     }
 
     /**
-     * A manager who writes the menu must not spend all links on tills that read it. Both ends of a link come to the
-     * same answer.
+     * Limits the links for pairwise flows, so that a manager who writes the menu does not spend all links on the tills
+     * that read it. Both ends of a link compute the same result.
      */
     private boolean mayAddPairwiseLink(int node, int collection) {
         return pairwiseLinks(own, first, collection) < pairwiseLinksMax
@@ -111,7 +111,7 @@ final class MeshPaths {
                 .count();
     }
 
-    /** The first search usually settles the matter. */
+    /** Returns whether a path carries the flow. The first search usually decides that. */
     private boolean carries(int target, Flow flow) {
         return relayedHops(flow.withoutOtherTopic())[target] != MeshTopology.ABSENT
                 || relayedHops(flow)[target] != MeshTopology.ABSENT;

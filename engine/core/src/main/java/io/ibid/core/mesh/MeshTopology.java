@@ -20,7 +20,7 @@ public final class MeshTopology {
     private final int[][] edges;
     private final TreeMap<String, PeerKey> byText = new TreeMap<>();
 
-    /** @param links the peers that it has a link to; those that are no nodes count only towards its degree */
+    /** @param links the peers to which the node has a link. Those that are not nodes count only towards its degree */
     public record Node(PeerKey key, List<PeerKey> links, SubscriptionSummary subscriptions, KnownRights rights) {}
 
     public MeshTopology(List<Node> nodes) {
@@ -29,7 +29,7 @@ public final class MeshTopology {
         this.edges = nodes.stream().map(node -> numbersOf(node.links())).toArray(int[][]::new);
     }
 
-    /** A peer that has not said what it subscribes to is assumed to relay nothing. */
+    /** Builds the topology. A peer that has not announced its subscriptions is assumed to relay nothing. */
     public static MeshTopology of(PresenceGraph graph) {
         Map<PeerKey, KnownRights> rights = KnownRights.of(graph);
         return new MeshTopology(graph.others().stream()
@@ -45,7 +45,7 @@ public final class MeshTopology {
         return numbers.getOrDefault(key, ABSENT);
     }
 
-    /** Leaves out the peers that are not in the graph. */
+    /** Returns the numbers of the peers, and skips those that are not in the graph. */
     int[] numbersOf(List<PeerKey> keys) {
         return keys.stream()
                 .mapToInt(this::number)

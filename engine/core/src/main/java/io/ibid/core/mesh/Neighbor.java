@@ -17,7 +17,7 @@ public record Neighbor(PeerKey key, LinkProfile profile, Kind kind) {
         SERVER
     }
 
-    /** Whether the link counts towards the limits. */
+    /** Returns whether the link counts towards the limits. */
     public boolean isDiscovered() {
         return kind == Kind.CHOSEN || kind == Kind.FORCED;
     }

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * This peer's own presence record: signs a new version after a change, at most once a second. A peer without links
- * signs nothing, since nobody would get it. If it returns to the same neighbours, its last record is true again, and
- * they need no new one. Loop only.
+ * This peer's own presence record. It signs a new version after a change, at most once a second. A peer without links
+ * signs nothing, since no peer would receive the record. If it returns to the same neighbours, its last record is true
+ * again, and they need no new one. Loop only.
  */
 final class OwnRecord {
     private static final Logger log = Logs.of(OwnRecord.class);
 
-    /** What the new records of all peers of a mesh with radios may add up to. */
+    /** The total rate of new records that all peers of a mesh with radios may produce. */
     private static final long RADIO_MESH_BYTES_PER_SECOND = 1_500;
 
     private enum Phase {
         /** The record is true, or its successor is scheduled. */
         VALID,
-        /** This peer has no links, and the record has not followed the changes since. */
+        /** This peer has no links, and the record ignores the changes since it lost them. */
         SUSPENDED,
         /**
          * The record is from before a time without links, and no longer true. It is withheld until its successor is
@@ -72,7 +72,7 @@ final class OwnRecord {
         this.signedAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
     }
 
-    /** Null until the first record of this epoch is signed, and while the record is withheld. */
+    /** Returns null until the first record of this epoch is signed, and while the record is withheld. */
     @Nullable
     SignedRecord signed() {
         return phase == Phase.VALID ? signed : null;
@@ -102,7 +102,7 @@ final class OwnRecord {
         supersede(new Version(epoch, 0));
     }
 
-    /** Call it when a link has come up, before anything is sent on it. */
+    /** Handles a new link. It must be called before anything is sent on that link. */
     void onLinkUp() {
         if (phase == Phase.SUSPENDED) {
             boolean isTrue =
@@ -111,7 +111,7 @@ final class OwnRecord {
         }
     }
 
-    /** The record may have changed. */
+    /** Schedules a new version, because the record may have changed. */
     void scheduleUpdate() {
         if (!isScheduled) {
             isScheduled = true;
@@ -123,7 +123,10 @@ final class OwnRecord {
         }
     }
 
-    /** Every record crosses every radio. So, as in RTCP, the interval grows with the mesh, and the traffic does not. */
+    /**
+     * Returns the pause between two records. Every record crosses every radio. So, as in RTCP, the pause grows with the
+     * mesh, and the traffic does not.
+     */
     private long radioRestMs() {
         long meshBytes = signed == null ? 0 : (long) signed.size() * peersSharingAirtime.getAsInt();
         long intervalMs = TransportThreshold.PRESENCE_INTERVAL_MS.cap(1_000 * meshBytes / RADIO_MESH_BYTES_PER_SECOND);

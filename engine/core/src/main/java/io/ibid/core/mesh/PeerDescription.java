@@ -1,14 +1,14 @@
 package io.ibid.core.mesh;
 
 /**
- * What a peer says of itself, besides its links.
+ * The description that a peer announces besides its links.
  *
- * @param deviceName for people
+ * @param deviceName a name for people to read
  * @param os the operating system
- * @param release the version of this library that it runs
- * @param metadata what its application wants others to know; a JSON object
+ * @param release the version of this library that the peer runs
+ * @param metadata a JSON object that the peer's application publishes
  */
 public record PeerDescription(String deviceName, String os, String release, String metadata) {
-    /** The object without fields. */
+    /** The empty JSON object. */
     public static final String NO_METADATA = "{}";
 }

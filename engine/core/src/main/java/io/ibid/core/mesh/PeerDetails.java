@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * The part of a presence record that version 0.1 lacks. A peer that announces it also relays circuits, and reports its
  * mesh to its server.
  *
- * @param identity who has logged in on the peer; null without a login
+ * @param identity the user who has logged in on the peer; null without a login
  * @param isHiddenFromServers whether the peer's application has turned small peer info off, so that no server is sent
  *     its record
- * @param rights what the peer says that its login allows; null without a login, and from version 0.2
+ * @param rights the rights that the peer claims for its login; null without a login, and from version 0.2
  */
 public record PeerDetails(
         long syncGroup,

@@ -9,9 +9,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a peer tells about itself. Only its owner writes it; everybody keeps the latest and passes it on. Immutable.
+ * The announcement of one peer. Only its owner writes it, and every peer keeps and relays the latest version.
+ * Immutable.
  *
- * @param hasServer whether the owner has a link to a server; the servers themselves are in no record
+ * @param hasServer whether the owner has a link to a server. The servers themselves appear in no record
  * @param connections the owner's links to other peers, ascending by their keys
  * @param details null if the owner runs version 0.1
  */
@@ -29,10 +30,10 @@ record PeerRecord(
     }
 
     /**
-     * Which of two records of one owner is the later one.
+     * Orders the records of one owner.
      *
-     * @param epoch grows whenever the owner begins anew
-     * @param sequence counts its records since
+     * @param epoch grows whenever the owner restarts its sequence
+     * @param sequence counts the records of the epoch
      */
     record Version(long epoch, long sequence) implements Comparable<Version> {
         @Override
@@ -50,12 +51,12 @@ record PeerRecord(
         return hasServer || !connections.isEmpty();
     }
 
-    /** Whether the owner says that it has a link to this peer. */
+    /** Returns whether the owner announces a link to this peer. */
     boolean lists(PeerKey peer) {
         return indexOf(peer) >= 0;
     }
 
-    /** The link to a peer that the record {@link #lists}. */
+    /** Returns the link to a peer that the record {@link #lists}. */
     Connection connectionTo(PeerKey peer) {
         return connections.get(indexOf(peer));
     }
@@ -83,7 +84,7 @@ record PeerRecord(
         return hasServer && details != null;
     }
 
-    /** Whether it says the same, whenever it was said. */
+    /** Returns whether the two records are equal but for their versions. */
     boolean saysSame(PeerRecord other) {
         return description.equals(other.description)
                 && hasServer == other.hasServer

@@ -100,12 +100,14 @@ public final class Presence implements SideChannel {
         });
     }
 
-    /** Any thread. That of a large mesh is up to a second old. */
+    /** Returns the graph. In a large mesh it is up to a second old. Any thread. */
     public PresenceGraph graph() {
         return graph;
     }
 
-    /** Any thread. The changes of the last seconds. Read it after the {@link #graph} that it should explain. */
+    /**
+     * Returns the changes of the last seconds. Read them after the {@link #graph} that they should explain. Any thread.
+     */
     public GraphHistory history() {
         return history.at(clock.monotonicMs());
     }
@@ -117,22 +119,22 @@ public final class Presence implements SideChannel {
 
     // ---- this peer
 
-    /** This peer. */
+    /** Returns this peer's key. */
     public PeerKey own() {
         return own;
     }
 
-    /** What this peer announces about itself; null until it is introduced. */
+    /** Returns the description that this peer announces, or null until it is introduced. */
     public @Nullable PeerDescription description() {
         return description;
     }
 
-    /** This peer's links to other devices at this moment, ascending by key. */
+    /** Returns this peer's current links to other devices, ascending by key. */
     public List<Connection> connections() {
         return roster.connections();
     }
 
-    /** Any thread. What this peer announces besides its description. */
+    /** Returns the details that this peer announces besides its description. Any thread. */
     public PeerDetails details() {
         return details;
     }
@@ -151,7 +153,7 @@ public final class Presence implements SideChannel {
         setDetails(details.withSubscriptions(subscriptions));
     }
 
-    /** Whether this peer asks that its record is reported to no server, by itself or by others. */
+    /** Sets whether this peer's record is withheld from servers, by this peer and by all others. */
     public void setHiddenFromServers(boolean isHidden) {
         if (isHidden && !details.isHiddenFromServers()) {
             ownRecord.withdraw();
@@ -160,8 +162,8 @@ public final class Presence implements SideChannel {
     }
 
     /**
-     * Announces this peer's identity and rights, and believes the identities that its authorities attest. All records
-     * are dropped when the authorities change: the sessions restart then, and bring the records again.
+     * Announces this peer's identity and rights, and trusts the identities that its authorities attest. All records are
+     * dropped when the authorities change. The sessions restart then, and bring the records again.
      */
     public void setLogin(Login login) {
         if (verifier.setAuthorities(login.authorities())) {
@@ -226,7 +228,7 @@ public final class Presence implements SideChannel {
         return ChannelId.PRESENCE;
     }
 
-    /** The application's peer metadata; empty when it has set none. */
+    /** Returns the application's peer metadata, or no bytes if it has set none. */
     @Override
     public byte[] introduction() {
         PeerDescription self = description;
@@ -298,8 +300,8 @@ public final class Presence implements SideChannel {
     }
 
     /**
-     * A server cannot tell a device to supersede a record from a run whose clock was ahead. So it lets any other epoch
-     * replace the record of an unreachable device.
+     * Returns whether a record should replace the known one. A server cannot tell a device to supersede a record from a
+     * run whose clock was ahead. So it lets any other epoch replace the record of an unreachable device.
      */
     boolean isNews(PeerKey owner, Version version) {
         if (owner.equals(own)) {
@@ -422,7 +424,7 @@ public final class Presence implements SideChannel {
         return description != null || roster.size() > 0;
     }
 
-    /** The record that remote peers may have from this peer; null if there is none. */
+    /** Returns the owner's record if this peer may relay it, and otherwise null. */
     @Nullable
     SignedRecord record(PeerKey owner) {
         if (owner.equals(own)) {
@@ -431,7 +433,7 @@ public final class Presence implements SideChannel {
         return isMultihop ? roster.get(owner) : null;
     }
 
-    /** The records that a new neighbour may have from this peer, its own among them. */
+    /** Returns the records that this peer may send to a new neighbour, including its own. */
     List<SignedRecord> records() {
         List<SignedRecord> records = new ArrayList<>();
         SignedRecord self = ownRecord.signed();

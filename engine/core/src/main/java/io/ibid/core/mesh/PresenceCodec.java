@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Encodes the presence channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but
- * {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
+ * Encodes and decodes the frames of the presence channel (docs/internals/side-channels.md). Decoding throws only
+ * {@link MalformedException}, and allocates no more memory than the frame has bytes. Stateless.
  */
 final class PresenceCodec {
     private static final int SKIPPABLE_FROM = 128;
@@ -32,7 +32,7 @@ final class PresenceCodec {
 
     private PresenceCodec() {}
 
-    /** An empty frame. */
+    /** Returns an empty frame. */
     static ByteWriter frame() {
         return ChannelId.PRESENCE.newFrame(256);
     }
@@ -89,9 +89,10 @@ final class PresenceCodec {
     }
 
     /**
-     * The messages of a frame.
+     * Decodes the messages of a frame.
      *
-     * @param isNews selects records by owner and version; the others, which are most, are skipped without being decoded
+     * @param isNews selects records by owner and version. The others, which are the majority, are skipped without being
+     *     decoded
      */
     static List<PresenceMessage> messages(byte[] frame, BiPredicate<PeerKey, PeerRecord.Version> isNews) {
         List<PresenceMessage> messages = new ArrayList<>();
@@ -143,7 +144,7 @@ final class PresenceCodec {
         return number;
     }
 
-    /** What follows in the bytes is for later versions. */
+    /** Reads a record, and ignores any further bytes, which later versions may add. */
     private static PeerRecord record(PeerKey owner, PeerRecord.Version version, ByteReader in) {
         int flags = in.u8();
         PeerDescription description = new PeerDescription(
@@ -168,7 +169,7 @@ final class PresenceCodec {
                 in, new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details));
     }
 
-    /** A string that most records have in common, and so share. */
+    /** Reads a string that most records have in common, and shares one instance among them. */
     private static String commonText(ByteReader in) {
         return text(in, ChannelThreshold.PRESENCE_NAME_BYTES).intern();
     }

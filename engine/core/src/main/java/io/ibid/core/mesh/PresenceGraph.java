@@ -32,11 +32,11 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
     }
 
     /**
-     * Another peer.
+     * Another peer of the mesh.
      *
-     * @param description null as long as it has told nothing, which only a neighbour can be seen without
-     * @param connections its links to peers that this one can see as well
-     * @param details null if it has told nothing, or runs version 0.1
+     * @param description null until the peer's record has arrived. Only a neighbour is visible without a record
+     * @param connections the peer's links to other peers of this graph
+     * @param details null without a record, and if the peer runs version 0.1
      */
     public record Member(
             PeerKey key,
@@ -48,19 +48,19 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
             connections = List.copyOf(connections);
         }
 
-        /** 0 if it has not said. */
+        /** Returns the peer's sync group, or 0 if it has announced none. */
         public long syncGroup() {
             return details == null ? 0 : details.syncGroup();
         }
 
-        /** Null if it has not said. */
+        /** Returns null if the peer has not announced its subscriptions. */
         public @Nullable SubscriptionSummary subscriptions() {
             return details == null ? null : details.subscriptions();
         }
 
         /**
-         * Who has logged in on it, if a trusted authority attests this and the login is neither revoked nor expired;
-         * else null.
+         * Returns the identity of the peer's user. Returns null unless a trusted authority attests it, and the login is
+         * neither revoked nor expired.
          */
         public @Nullable Attestation identityAt(long wallMs) {
             Attestation identity = details == null ? null : details.identity();
@@ -68,13 +68,13 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
         }
     }
 
-    /** Null if the peer is unreachable, or this peer itself. */
+    /** Returns null for an unreachable peer, and for this peer itself. */
     public @Nullable Member member(PeerKey key) {
         int index = Collections.binarySearch(others, new Member(key, null, false, List.of(), null), BY_KEY);
         return index < 0 ? null : others.get(index);
     }
 
-    /** The number of links on the shortest path to each other peer. Searches the whole graph. */
+    /** Returns the number of links on the shortest path to each other peer. Searches the whole graph. */
     public SortedMap<PeerKey, Integer> hops() {
         SortedMap<PeerKey, Integer> hops = new TreeMap<>();
         List<Connection> frontier = connections;
@@ -91,7 +91,7 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
         return hops;
     }
 
-    /** The parts into which the graph falls without this peer, each with this peer's links into it. */
+    /** Returns the connected components of the graph without this peer, each with this peer's links into it. */
     public List<PresenceGraph> meshes() {
         Map<PeerKey, Connection> ownLinks = new TreeMap<>();
         connections.forEach(connection -> ownLinks.put(connection.peer(), connection));
@@ -109,7 +109,7 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
         return meshes;
     }
 
-    /** Ascending by key. Adds the members to those that were seen. */
+    /** Returns the members that are reachable from the start, ascending by key, and adds them to {@code seen}. */
     private List<Member> reachableFrom(Member start, Set<PeerKey> seen) {
         List<Member> reached = new ArrayList<>(List.of(start));
         for (int i = 0; i < reached.size(); i++) {
@@ -124,7 +124,7 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
         return reached;
     }
 
-    /** The part of this graph that consists of the peer {@code own}, whose graph it is, and its direct neighbours. */
+    /** Returns the part of the graph that consists of its owner {@code own} and the owner's direct neighbours. */
     PresenceGraph neighboursOf(PeerKey own) {
         SortedSet<PeerKey> shown = new TreeSet<>(List.of(own));
         connections.forEach(connection -> shown.add(connection.peer()));

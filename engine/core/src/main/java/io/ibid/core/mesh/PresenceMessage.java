@@ -6,13 +6,13 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What two neighbours say to each other about who is there. */
+/** The messages that two neighbours exchange about the peers of the mesh. */
 sealed interface PresenceMessage {
 
     /**
-     * What the sender knows; the other side answers with what is missing or newer.
+     * Lists the records that the sender has. The receiver responds with those that are missing or newer.
      *
-     * @param versions of the records, by the {@link #nameOf short name} of their owners
+     * @param versions the records' versions, by the {@link #nameOf short name} of their owners
      */
     record Known(SortedMap<Long, PeerRecord.Version> versions) implements PresenceMessage {
         public Known {
@@ -20,10 +20,13 @@ sealed interface PresenceMessage {
         }
     }
 
-    /** Something new. */
+    /** A record that the receiver probably lacks. */
     record News(SignedRecord record) implements PresenceMessage {}
 
-    /** The last eight bytes of the key: as good as random, and nobody can make a key that has another one's. */
+    /**
+     * Returns the last eight bytes of the key. They are practically random, and it is infeasible to generate a key that
+     * matches another peer's.
+     */
     static long nameOf(PeerKey key) {
         return ByteBuffer.wrap(key.bytes()).getLong(PeerKey.LENGTH - Long.BYTES);
     }

@@ -57,7 +57,7 @@ final class PresencePeer implements SideChannel.Handler {
         presence.verifier().start();
     }
 
-    /** Returns whether the record is news. */
+    /** Returns whether the record is newer than the known one. */
     private boolean noteReceived(PeerKey owner, Version version) {
         SignedRecord held = isOverBluetooth() ? presence.record(owner) : null;
         if (held != null && !held.record().version().isAfter(version)) {
@@ -126,7 +126,7 @@ final class PresencePeer implements SideChannel.Handler {
         link.send(frame.toByteArray());
     }
 
-    /** Only the first KNOWN is answered, so that a few bytes cannot request all records again and again. */
+    /** Responds only to the first KNOWN, so that a few bytes cannot request all records again and again. */
     private void sendMissing(SortedMap<Long, Version> known) {
         if (phase == Phase.EXCHANGED) {
             return;

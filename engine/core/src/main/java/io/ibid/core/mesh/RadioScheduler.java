@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a radio advertises, scans and dials. The {@link ConnectionChooser} decides whom it dials.
+ * Decides when a radio advertises, scans and dials. The {@link ConnectionChooser} decides which device it dials.
  *
- * <p>A device's radio address changes, so a candidate is named by its key prefix, and a dial takes the latest handle. A
- * dial occupies the radio, and one to a device that has left takes seconds. So only a device that was heard a moment
- * ago is dialed, and of two devices the one with the smaller prefix goes first.
+ * <p>A device's radio address changes, so a candidate is named by its key prefix, and a dial uses the latest handle. A
+ * dial occupies the radio, and takes seconds if the device has left. So only a device that was seen a moment ago is
+ * dialed, and of two devices the one with the smaller prefix dials first.
  *
  * <p>Loop only, except where a method says otherwise.
  */
@@ -27,10 +27,10 @@ public final class RadioScheduler {
     /** The {@link Link#transport} of Bluetooth links. */
     public static final String TRANSPORT = "bluetooth";
 
-    /** A low-power scan listens for one part in so many of the time. */
+    /** A low-power scan listens for only the time divided by this number. */
     private static final int LOW_POWER_STRETCH = 10;
 
-    /** What the scheduler drives. No method blocks, or calls the scheduler before it returns. */
+    /** The radio that the scheduler drives. No method blocks, or calls the scheduler before it returns. */
     public interface Radio {
         /** Advertises a new token from a new address. */
         void advertise();
@@ -66,12 +66,12 @@ public final class RadioScheduler {
     private volatile List<HeardDevice> published = List.of();
     private @Nullable Running running;
 
-    /** Outlasts a stop, as the dial does. */
+    /** Whether a dial is in flight. A stop ends neither the dial nor this flag. */
     private boolean isDialing;
 
     private boolean isInBackground;
 
-    /** For Bluetooth LE. */
+    /** Creates a scheduler for Bluetooth LE. */
     public RadioScheduler(ConnectionChooser chooser, Radio radio) {
         this(chooser, radio, TRANSPORT, LinkProfile.BLUETOOTH_LE);
     }
@@ -89,12 +89,12 @@ public final class RadioScheduler {
         this.ownPrefix = prefixOf(chooser.self());
     }
 
-    /** Any thread. The 24 bits of a key that an advertisement carries. */
+    /** Returns the 24 bits of a key that an advertisement carries. Any thread. */
     public static int prefixOf(PeerKey key) {
         return HeardDevice.prefixOf(key);
     }
 
-    /** Any thread. Whether a dial of this address belongs to {@link #dial}. */
+    /** Returns whether {@link #dial} handles this address. Any thread. */
     public boolean isAddress(String address) {
         return address.startsWith(transport + ":")
                 && address.length() == addressOf(0).length();
@@ -140,7 +140,7 @@ public final class RadioScheduler {
         }
     }
 
-    /** As {@link Links#dial}, for the address of one of the radio's candidates. */
+    /** Works like {@link Links#dial}, for the address of one of the radio's candidates. */
     public void dial(String address, Links.Dialler dialler) {
         HeardDevice device = running == null ? null : running.devices.get(address);
         if (device == null || !device.isInRange() || isDialing) {
@@ -175,7 +175,7 @@ public final class RadioScheduler {
         }
     }
 
-    /** Any thread. The devices in range, and those that have recently left it. */
+    /** Returns the devices in range, and those that have recently left it. Any thread. */
     public List<Sighting> sightings() {
         return published.stream().map(HeardDevice::sighting).toList();
     }
@@ -325,7 +325,7 @@ public final class RadioScheduler {
             }
         }
 
-        /** A clock that runs only while the radio listens. */
+        /** Reads a clock that runs only while the radio listens. */
         private long listenedMs() {
             return listenedBeforeMs + (scan == Scan.OFF ? 0 : (clock.monotonicMs() - scanSinceMs) / stretch());
         }
@@ -371,7 +371,7 @@ public final class RadioScheduler {
             return link != null && link.rank() >= profile.rank();
         }
 
-        /** A sighting of a low-power scan is good for planning, but its address may be gone. */
+        /** A sighting from a low-power scan suffices for planning, but its address may be outdated. */
         @Override
         public boolean confirmDial(Candidate candidate) {
             long nowMs = clock.monotonicMs();

@@ -33,7 +33,7 @@ final class RecordQueue {
         owners.remove(owner);
     }
 
-    /** Sends as much as the link has capacity for, and the rest as it drains. */
+    /** Sends as many records as the link has capacity for, and the rest as it drains. */
     void flush() {
         if (owners.isEmpty()) {
             return;
@@ -55,8 +55,8 @@ final class RecordQueue {
     }
 
     /**
-     * Sends one frame of about this size if the link has capacity, and returns its bytes. The caller repeats that for
-     * the rest.
+     * Sends one frame of about this size if the link has capacity, and returns its length. The caller repeats the call
+     * for the remaining records.
      */
     int sendBurst(Threshold size) {
         return link.hasRoom() ? sendFrame(size) : 0;

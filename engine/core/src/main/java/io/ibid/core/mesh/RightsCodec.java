@@ -17,9 +17,7 @@ final class RightsCodec {
 
     private RightsCodec() {}
 
-    /**
-     * Writes nothing in a mesh without logins. Says nothing of the neighbors whose rights do not fit into the table.
-     */
+    /** Writes the rights, unless the mesh has no logins. Omits the neighbors whose rights do not fit into the table. */
     static void write(ByteWriter out, PeerDetails details, List<Connection> connections) {
         List<Rights> table = new ArrayList<>();
         addIfRoom(table, details.rights());

@@ -41,7 +41,7 @@ final class Roster {
 
     interface Listener {
         /**
-         * The owner of a record is reachable, and remote peers may lack the record.
+         * Reports that the owner of a record is reachable, and that remote peers may lack the record.
          *
          * @param source the neighbour that sent the record and so has it; null if unknown
          */
@@ -52,14 +52,14 @@ final class Roster {
 
     private static final class Node {
         private SignedRecord signed;
-        /** The nodes that list this one and that it lists. */
+        /** The nodes that this node lists, and that list it too. */
         private final List<Node> links = new ArrayList<>(4);
         /**
          * The neighbour that sent the record, while the record is held back because its owner is unreachable; else
          * null.
          */
         private @Nullable PeerKey heldFrom;
-        /** Since when the owner is unreachable, or {@link #REACHABLE}. */
+        /** The time since which the owner is unreachable, or {@link #REACHABLE}. */
         private long goneSinceMs;
         /** The number of the last search that visited this node. */
         private long search;
@@ -84,8 +84,8 @@ final class Roster {
         }
 
         /**
-         * Texts are held twice: encoded and decoded. Readers of the graph parse all metadata, which may take four times
-         * the roster's limit.
+         * Estimates the node's memory. Strings are held twice: encoded and decoded. Readers of the graph parse all
+         * metadata, which may take four times the roster's limit.
          */
         private long size() {
             return RECORD_OVERHEAD_BYTES
@@ -130,13 +130,13 @@ final class Roster {
         return node != null && node.isReachable();
     }
 
-    /** Whether there is neither this version of the owner's record, nor a later one. */
+    /** Returns whether the roster has neither this version of the owner's record nor a later one. */
     boolean isNews(PeerKey owner, Version version) {
         Node node = nodes.get(owner);
         return node == null || version.isAfter(node.record().version());
     }
 
-    /** All records but those that are held back. */
+    /** Returns all records except those that are held back. */
     List<SignedRecord> relayable() {
         return nodes.values().stream()
                 .filter(node -> node.heldFrom == null)
@@ -144,7 +144,7 @@ final class Roster {
                 .toList();
     }
 
-    /** This peer's own links, ascending by key. */
+    /** Returns this peer's own links, ascending by key. */
     List<Connection> connections() {
         return List.copyOf(neighbours.values());
     }
@@ -211,7 +211,7 @@ final class Roster {
         node.member = null;
     }
 
-    /** Marks a node as reachable, and with it all that it leads to. */
+    /** Marks a node as reachable, and also all nodes that it leads to. */
     private void spreadFrom(Node start, long nowMs) {
         List<Node> arrived = new ArrayList<>(List.of(start));
         markReachable(start, nowMs);
@@ -248,7 +248,7 @@ final class Roster {
 
     // ---- removal
 
-    /** Whether any record waits to expire. */
+    /** Returns whether any record waits to expire. */
     boolean hasUnreachable() {
         return nodes.values().stream().anyMatch(node -> !node.isReachable());
     }
@@ -308,7 +308,7 @@ final class Roster {
 
     // ---- the graph
 
-    /** The reachable peers, ascending by key. Starts the expiry of the others. */
+    /** Returns the reachable peers, ascending by key, and starts the expiry of the others. */
     List<Member> members(long nowMs) {
         search(node -> true, (parent, node) -> {});
         List<Member> members = new ArrayList<>(nodes.size());
@@ -355,14 +355,17 @@ final class Roster {
         return connections;
     }
 
-    /** The records of the peers that are reachable without passing a peer that is not included. */
+    /** Returns the records of the peers that are reachable through included peers alone. */
     List<SignedRecord> region(Predicate<PeerRecord> isIncluded) {
         List<SignedRecord> region = new ArrayList<>();
         search(node -> isIncluded.test(node.record()), (parent, node) -> region.add(node.signed));
         return region;
     }
 
-    /** Breadth-first from this peer. The visitor gets each node after its parent, which is null for a neighbour. */
+    /**
+     * Searches breadth-first from this peer. The visitor gets each node after its parent, which is null for a
+     * neighbour.
+     */
     private void search(Predicate<Node> isIncluded, BiConsumer<@Nullable Node, Node> visitor) {
         searches++;
         List<Node> found = new ArrayList<>();

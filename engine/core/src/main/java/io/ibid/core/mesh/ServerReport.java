@@ -37,10 +37,10 @@ final class ServerReport implements SideChannel.Handler {
     }
 
     /**
-     * Sends what has changed since the last call. A device that has had no neighbour in this session sends nothing, so
-     * a fleet without a mesh costs its server nothing.
+     * Sends the records that have changed since the last call. A device that has had no neighbour in this session sends
+     * nothing, so a fleet without a mesh costs its server nothing.
      *
-     * @param records this device's own, and those of the peers behind it
+     * @param records this device's own record, and those of the peers behind it
      */
     void update(List<SignedRecord> records, boolean hasNeighbours) {
         if (!link.supportsRouting() || (reported.isEmpty() && !hasNeighbours)) {

@@ -28,13 +28,13 @@ final class SignatureVerifier {
     interface Host {
         boolean isNews(PeerKey owner, PeerRecord.Version version);
 
-        /** The identity in the owner's present record, which needs no second check. */
+        /** Returns the identity in the owner's current record, which needs no second check. */
         @Nullable
         Attestation verifiedIdentity(PeerKey owner);
 
         /**
-         * Takes a record that its owner has signed. An identity that no trusted authority has signed was removed from
-         * it.
+         * Receives a record whose signature is valid. Its identity has been removed unless a trusted authority has
+         * signed that.
          */
         void onVerified(SignedRecord record, PeerKey source);
 
@@ -85,7 +85,7 @@ final class SignatureVerifier {
     private final Signatures signatures;
     private final Offload offload;
     private final Host host;
-    /** No queue is empty. */
+    /** The queues by neighbour. An empty queue is removed. */
     private final Map<PeerKey, Queue> queues = new LinkedHashMap<>();
 
     private List<PeerKey> authorities = List.of();
@@ -101,8 +101,8 @@ final class SignatureVerifier {
     }
 
     /**
-     * Sets whose attestations are believed; false if nothing has changed. A batch that is in flight during a change is
-     * discarded.
+     * Sets the authorities whose attestations are trusted, and returns whether they have changed. A batch that is in
+     * flight during a change is discarded.
      */
     boolean setAuthorities(List<PeerKey> keys) {
         boolean isChanged = !keys.equals(authorities);
@@ -119,7 +119,7 @@ final class SignatureVerifier {
         }
     }
 
-    /** Drops what a former neighbour has sent. Its next link starts with a full exchange. */
+    /** Drops the queued records of a former neighbour. Its next link starts with a full exchange. */
     void discard(PeerKey neighbour) {
         Queue queue = queues.remove(neighbour);
         totalBytes -= queue == null ? 0 : queue.bytes;
@@ -144,7 +144,10 @@ final class SignatureVerifier {
         });
     }
 
-    /** Takes records from all neighbours in turn. Most records arrive on several links, and are verified once. */
+    /**
+     * Takes records from all neighbours in round-robin order. Most records arrive on several links, and are verified
+     * once.
+     */
     private List<Check> takeBatch() {
         List<Check> batch = new ArrayList<>();
         Map<PeerKey, SignedRecord> taken = new LinkedHashMap<>();
@@ -161,7 +164,7 @@ final class SignatureVerifier {
         return batch;
     }
 
-    /** Off the loop. */
+    /** Runs off the loop. */
     private @Nullable SignedRecord verify(Check check, List<PeerKey> trusted) {
         if (!check.record.isGenuine(signatures)) {
             return null;

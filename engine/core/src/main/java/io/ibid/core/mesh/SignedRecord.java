@@ -6,14 +6,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as its owner has said and signed it. It is passed on as it came, with what a later version may have put into
- * it.
+ * A record with its owner's signature. It is relayed unchanged, including any fields of a later version.
  *
- * @param bytes the record, see {@link PresenceCodec}
+ * @param bytes the encoded record, see {@link PresenceCodec}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record SignedRecord(PeerRecord record, byte[] bytes, byte[] signature) {
-    /** Nothing else that a device signs begins like this. */
+    /** The prefix of the signed bytes, which no other signature of a device uses. */
     private static final String PURPOSE = "presence";
 
     static SignedRecord of(PeerRecord record, Signatures signatures) {
@@ -21,7 +20,7 @@ record SignedRecord(PeerRecord record, byte[] bytes, byte[] signature) {
         return new SignedRecord(record, bytes, signatures.sign(message(bytes)));
     }
 
-    /** Takes a while. */
+    /** Verifies the signature, which is too slow for the loop. */
     boolean isGenuine(Signatures signatures) {
         return signatures.isSigned(record.owner(), message(bytes), signature);
     }
@@ -34,7 +33,10 @@ record SignedRecord(PeerRecord record, byte[] bytes, byte[] signature) {
         return other != null && Arrays.equals(bytes, other.bytes) && Arrays.equals(signature, other.signature);
     }
 
-    /** For an identity that this peer does not believe. The bytes stay as they are, since others may believe it. */
+    /**
+     * Returns the record without an identity that this peer does not trust. The bytes stay unchanged, since other peers
+     * may trust it.
+     */
     SignedRecord withoutIdentity() {
         return new SignedRecord(record.withoutIdentity(), bytes, signature);
     }

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What a peer subscribes to, in a few bytes of its presence record. A peer relays only the documents that it subscribes
- * to, so the connection rule needs this to tell which paths carry which documents. Immutable.
+ * A peer's subscriptions, summarized in a few bytes of its presence record. A peer relays only the documents that it
+ * subscribes to, so the connection rule needs this to tell which paths carry which documents. Immutable.
  *
- * @param topics ascending
+ * @param topics in ascending order
  */
 public record SubscriptionSummary(List<Topic> topics) {
     public static final SubscriptionSummary NONE = new SubscriptionSummary(List.of());
@@ -25,8 +25,8 @@ public record SubscriptionSummary(List<Topic> topics) {
     }
 
     /**
-     * Leaves out the topics that others include. If too many remain, it drops the filters' hashes first, and then whole
-     * collections.
+     * Builds a summary without the topics that others include. If too many remain, it drops the filters' hashes first,
+     * and then whole collections.
      */
     public static SubscriptionSummary of(Collection<Topic> all) {
         TreeSet<Topic> topics = new TreeSet<>(all);
@@ -68,7 +68,7 @@ public record SubscriptionSummary(List<Topic> topics) {
         return topics.stream().anyMatch(topic -> topic.filter() != Topic.NONE);
     }
 
-    /** Whether the peer subscribes to the collection, with or without a filter. */
+    /** Returns whether the peer subscribes to the collection, with or without a filter. */
     public boolean subscribesTo(String collection) {
         int hash = Topic.whole(collection).collection();
         return topics.stream().anyMatch(topic -> topic.collection() == hash && topic.filter() != Topic.NONE);
@@ -78,7 +78,7 @@ public record SubscriptionSummary(List<Topic> topics) {
         return has(Topic.whole(collection));
     }
 
-    /** Whether the peer is known to subscribe to every document of the topic, and so relays them all. */
+    /** Returns whether the peer is known to subscribe to every document of the topic, and so relays them all. */
     public boolean relays(Topic topic) {
         return has(topic.withFilter(Topic.ALL)) || (topic.isExact() && has(topic));
     }

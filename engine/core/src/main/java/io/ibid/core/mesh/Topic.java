@@ -15,17 +15,19 @@ public record Topic(int collection, int filter) implements Comparable<Topic> {
     /** No subscription: the peer only has documents to offer. */
     static final int NONE = 2;
 
-    /** A subscription to the whole collection. */
+    /** Returns the topic of a subscription to the whole collection. */
     public static Topic whole(String collection) {
         return new Topic(collection.hashCode(), ALL);
     }
 
-    /** A subscription with a WHERE clause. Equal subscriptions must have equal hashes on all peers. */
+    /**
+     * Returns the topic of a subscription with a WHERE clause. Equal subscriptions must have equal hashes on all peers.
+     */
     public static Topic filtered(String collection, int queryHash) {
         return new Topic(collection.hashCode(), queryHash | Integer.MIN_VALUE);
     }
 
-    /** A collection that the peer writes to without subscribing to it. */
+    /** Returns the topic of a collection that the peer writes to without subscribing to it. */
     public static Topic offered(String collection) {
         return new Topic(collection.hashCode(), NONE);
     }
@@ -34,7 +36,7 @@ public record Topic(int collection, int filter) implements Comparable<Topic> {
         return new Topic(collection, other);
     }
 
-    /** Whether the topic names one subscription, which other peers can have too. */
+    /** Returns whether the topic names one subscription, which other peers can have too. */
     boolean isExact() {
         return filter != SOME && filter != NONE;
     }

@@ -63,7 +63,7 @@ final class IncomingRequests {
                 && !ChannelThreshold.REMOTE_CONCURRENT_ANSWERS.isReachedBy(running.size() + sending.size())) {
             RemoteMessage.Ask next = queue.remove();
             long number = next.number();
-            // Registered first, because the handler may respond within the call.
+            // The request is registered first, because the handler may respond within the call.
             running.put(number, () -> {});
             Runnable cancel = queries.handler()
                     .start(

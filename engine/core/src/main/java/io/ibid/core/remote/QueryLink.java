@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What carries the frames of remote queries to one remote peer: the link of a session, or a tunnel.
+ * Carries the frames of remote queries to one remote peer, over the link of a session or through a tunnel.
  *
- * @param requester the remote peer's grant if it may query this device; else null
+ * @param requester the remote peer's grant if that peer may query this device, and otherwise null
  */
 record QueryLink(
         Consumer<byte[]> sender,

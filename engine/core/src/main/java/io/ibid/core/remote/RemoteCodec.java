@@ -9,11 +9,11 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 
 /**
- * The frames of the channel, one message each (docs/internals/side-channels.md). Reading is total: it throws nothing
- * but {@link MalformedException}, and takes no more memory than the frame has bytes. Stateless.
+ * Encodes and decodes the frames of the channel, which have one message each (docs/internals/side-channels.md).
+ * Decoding throws only {@link MalformedException}, and allocates no more memory than the frame has bytes. Stateless.
  */
 final class RemoteCodec {
-    /** The memory of a request's arguments. A megabyte of ids takes a third of this. */
+    /** The most memory that a request's parsed arguments may take. A megabyte of ids takes a third of this. */
     private static final int PARSED_REQUEST_BYTES_MAX = 32 << 20;
 
     private static final int ASK = 1;

@@ -6,7 +6,7 @@ sealed interface RemoteMessage {
 
     record Ask(long number, RemoteRequest request) implements RemoteMessage {}
 
-    /** Nobody waits for the response any more. */
+    /** The requester no longer waits for the response. */
     record Cancel(long number) implements RemoteMessage {}
 
     /** A piece of a response's body, in order. */

@@ -38,7 +38,7 @@ public final class RemoteQueries implements SideChannel {
     private final Timers timers;
     private final LongSupplier queuedRequestsMax;
 
-    /** Numbered in the order in which they connected. */
+    /** The neighbours, numbered in the order in which they connected. */
     private final NavigableMap<Long, Neighbour> peers = new ConcurrentSkipListMap<>();
 
     private long connections;
@@ -50,12 +50,12 @@ public final class RemoteQueries implements SideChannel {
         this.queuedRequestsMax = queuedRequestsMax;
     }
 
-    /** Sets what runs the requests that this device receives. */
+    /** Sets the handler that runs the requests which this device receives. */
     public void setHandler(RequestHandler handler) {
         this.handler = handler;
     }
 
-    /** Any thread. The remote peers, in the order in which they connected. */
+    /** Returns the remote peers, in the order in which they connected. Any thread. */
     public List<ConnectedPeer> connectedPeers() {
         return peers.values().stream()
                 .map(neighbour -> neighbour.link)
@@ -67,7 +67,7 @@ public final class RemoteQueries implements SideChannel {
      * Sends a request to one remote peer.
      *
      * @param done called once, unless the request is cancelled; possibly within this call
-     * @return cancels the request; no effect once it is done
+     * @return an action that cancels the request, and does nothing once the request is done
      */
     public Runnable send(PeerKey to, RemoteRequest request, Limits limits, Consumer<RemoteResponse> done) {
         // Of several links to one peer, the newest is the live one.

@@ -17,8 +17,8 @@ public interface RequestHandler {
     /**
      * Starts to run the statement, off the loop.
      *
-     * @param done called on the loop, once unless the request is cancelled; perhaps within this call
-     * @return cancels the request; no effect once it is done
+     * @param done called on the loop, once unless the request is cancelled; possibly within this call
+     * @return an action that cancels the request, and does nothing once the request is done
      */
     Runnable start(RemoteRequest request, Grant requester, Consumer<RemoteResponse> done);
 }

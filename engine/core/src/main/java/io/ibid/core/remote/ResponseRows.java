@@ -16,8 +16,8 @@ public final class ResponseRows {
     private final long summaryBytes;
 
     /**
-     * @param budget pays for the summary and for one row at a time
-     * @throws MalformedException when the bytes are not a body; each row is checked when it is read
+     * @param budget is charged for the summary and for one row at a time
+     * @throws MalformedException if the bytes are not a valid body. Each row is checked only when it is read
      */
     public ResponseRows(byte[] body, ParseBudget budget) {
         ByteReader in = new ByteReader(body);
@@ -31,12 +31,12 @@ public final class ResponseRows {
         this.summaryBytes = budget.usedBytes();
     }
 
-    /** {@code warnings}, at most ten, and {@code totalWarningsCount}. */
+    /** Returns the summary: at most ten {@code warnings}, and {@code totalWarningsCount}. */
     public Value.Struct summary() {
         return summary;
     }
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     public Value.@Nullable Struct next() {
         if (rows.remaining() == 0) {
             return null;
@@ -48,7 +48,7 @@ public final class ResponseRows {
         throw new MalformedException("a row is not an object");
     }
 
-    /** Makes a body. */
+    /** Builds the body of a response. */
     public static final class Writer {
         private final ByteWriter rows = new ByteWriter(1024);
 
@@ -56,7 +56,7 @@ public final class ResponseRows {
             Cbor.write(rows, row);
         }
 
-        /** Bytes of the rows so far. */
+        /** Returns the bytes of the rows so far. */
         public int size() {
             return rows.size();
         }

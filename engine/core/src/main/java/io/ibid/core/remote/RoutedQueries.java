@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges
- * the requester by its present credential, whoever relays. Loop only.
+ * Sends and receives remote queries between any peers of the presence graph. Each request has a tunnel of its own, so
+ * the device authorizes the requester by its current credential, whichever peers relay it. Loop only.
  */
 public final class RoutedQueries {
     private final RemoteQueries queries;
@@ -26,12 +26,12 @@ public final class RoutedQueries {
         this.tunnels = tunnels;
     }
 
-    /** Call it before {@link #send}. */
+    /** Starts the tunnels. It must be called before {@link #send}. */
     public void start(TunnelSecurity security) {
         tunnels.start(security, this::accept);
     }
 
-    /** As {@link RemoteQueries#send}. */
+    /** Works like {@link RemoteQueries#send}. */
     public Runnable send(
             PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
         Session session;

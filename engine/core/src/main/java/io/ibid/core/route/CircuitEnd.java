@@ -3,9 +3,9 @@ package io.ibid.core.route;
 import io.ibid.core.env.PeerKey;
 
 /**
- * Why a circuit has ended. Relays pass it on in the clear and could invent it, so it holds no text of theirs.
+ * The reason why a circuit has ended. Relays forward it unencrypted and could forge it, so it contains no free text.
  *
- * @param peer the one that the cause is about
+ * @param peer the peer that the cause concerns
  */
 record CircuitEnd(Cause cause, PeerKey peer) {
 

@@ -17,8 +17,8 @@ sealed interface CircuitMessage {
     int CLOSE = 4;
 
     /**
-     * Names the circuit on this link. The side that has dialled the link gives odd numbers to the circuits that it
-     * opens.
+     * Returns the circuit's number on this link. The side that has dialled the link gives odd numbers to the circuits
+     * that it opens.
      */
     long circuit();
 
@@ -28,7 +28,7 @@ sealed interface CircuitMessage {
     @SuppressWarnings("ArrayRecordComponent")
     record Data(long circuit, byte[] bytes) implements CircuitMessage {}
 
-    /** The receiver of this message may send so many bytes more. */
+    /** Allows the receiver of this message to send this many more bytes. */
     record Credit(long circuit, int bytes) implements CircuitMessage {}
 
     record Close(long circuit, CircuitEnd end) implements CircuitMessage {}

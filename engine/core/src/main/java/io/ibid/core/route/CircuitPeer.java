@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The circuits on one link. Each side may have a fixed number open, and further ones wait. Every message waits in its
- * leg until the link has capacity, and the legs take turns, so a remote peer that does not read makes nothing grow.
- * Loop only.
+ * leg until the link has capacity, and the legs are served round-robin. So a remote peer that does not read cannot make
+ * a queue grow. Loop only.
  */
 final class CircuitPeer implements SideChannel.Handler {
     private final Circuits circuits;
@@ -32,7 +32,7 @@ final class CircuitPeer implements SideChannel.Handler {
     private final LinkedHashSet<Leg> ready = new LinkedHashSet<>();
 
     private long lastNumber;
-    /** Polling a leg calls its listener, which may schedule legs of this link. */
+    /** Prevents a nested pump: polling a leg calls its listener, which may schedule legs of this link. */
     private boolean isPumping;
 
     CircuitPeer(Circuits circuits, ChannelLink link) {
@@ -46,7 +46,7 @@ final class CircuitPeer implements SideChannel.Handler {
         return link;
     }
 
-    /** OPEN is sent with the leg's first bytes. */
+    /** Opens a leg. Its OPEN is sent with its first bytes. */
     Leg open(List<PeerKey> onward) {
         lastNumber += 2;
         Leg leg = Leg.outgoing(this, lastNumber, onward);

@@ -32,12 +32,12 @@ public final class Circuits implements SideChannel {
         return own;
     }
 
-    /** Sets what takes the circuits that end at this peer. */
+    /** Sets the consumer of the circuits that end at this peer. */
     void setAcceptor(Consumer<Leg> acceptor) {
         this.acceptor = acceptor;
     }
 
-    /** Why no circuit can be opened through this neighbour; null if one can. */
+    /** Returns the reason why no circuit can be opened through this neighbour, or null if one can. */
     @Nullable
     CircuitEnd obstacleTo(PeerKey neighbour) {
         CircuitPeer peer = newestLinkTo(neighbour);

@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a circuit on one link: a byte stream in each direction, with credit-based flow control. The remote peer
- * gets new credit only for what was {@link #consumed}, so a leg makes this peer hold one window at most. Loop only.
+ * gets new credit only for the bytes that were {@link #consumed}, so this peer holds at most one window for a leg. Loop
+ * only.
  */
 final class Leg {
 
     interface Listener {
-        /** Call {@link #consumed} once the bytes are no longer held. */
+        /** Receives bytes. The listener must call {@link #consumed} once it no longer holds them. */
         void onData(byte[] bytes);
 
-        /** So many bytes have left the queue for the link. */
+        /** Reports that this many bytes have moved from the queue to the link. */
         void onSent(int bytes);
 
         /** The remote peer has closed the circuit, or the link is lost. No call follows. */
@@ -42,7 +43,7 @@ final class Leg {
     private @Nullable Listener listener;
     private long sendCredit = ChannelThreshold.CIRCUIT_WINDOW_BYTES.value();
     private long sentBytes;
-    /** What the remote peer has sent and has not been given credit for. */
+    /** The bytes that the remote peer has sent, and for which it has not got new credit. */
     private long uncreditedBytes;
     /** The part of {@link #uncreditedBytes} that is no longer held. */
     private int consumedBytes;
@@ -69,7 +70,7 @@ final class Leg {
         this.listener = listener;
     }
 
-    /** Whether this peer has dialled the link. */
+    /** Returns whether this peer has dialled the link. */
     boolean isOnDialledLink() {
         return peer.link().isDialler();
     }
@@ -91,7 +92,7 @@ final class Leg {
         peer.schedule(this);
     }
 
-    /** Drops what is queued. The listener is not called any more. */
+    /** Closes the leg and drops its queued bytes. The listener is not called any more. */
     void close(CircuitEnd end) {
         listener = null;
         if (phase instanceof Phase.Opening) {
@@ -131,7 +132,7 @@ final class Leg {
     }
 
     /**
-     * The next message for the link; null if there is none now.
+     * Returns the next message for the link, or null if there is none now.
      *
      * @param bulkAllowance the bytes for which the link's pacing has capacity
      */

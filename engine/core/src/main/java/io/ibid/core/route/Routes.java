@@ -60,7 +60,7 @@ final class Routes {
         return graph;
     }
 
-    /** The peers from a neighbour to the destination; empty if there is no route. */
+    /** Returns the peers from a neighbour to the destination, or an empty list if there is no route. */
     List<PeerKey> to(PeerKey destination) {
         List<PeerKey> backwards = new ArrayList<>();
         for (Path path = cheapest.get(destination); path != null; path = path.before()) {
@@ -69,7 +69,7 @@ final class Routes {
         return backwards.reversed();
     }
 
-    /** Why {@link #to} is empty. */
+    /** Explains why {@link #to} returns an empty list. */
     String whyNoRouteTo(PeerKey destination) {
         PresenceGraph.Member member = graph.member(destination);
         if (member == null) {

@@ -73,12 +73,12 @@ final class TlsStream implements Leg.Listener {
         startStep();
     }
 
-    /** Only within the listener's calls, when no step runs. */
+    /** Returns the TLS session. Only the listener's methods may call this, because no step runs during them. */
     TunnelSecurity.Session session() {
         return Objects.requireNonNull(session);
     }
 
-    /** After the handshake. */
+    /** Queues a frame. The handshake must be complete. */
     void send(byte[] frame) {
         plaintextOut.add(new ByteWriter(Integer.BYTES + frame.length)
                 .fixed32(frame.length)
@@ -114,7 +114,7 @@ final class TlsStream implements Leg.Listener {
         listener.onClosed(end);
     }
 
-    /** Input may cause output, so it waits while the remote peer does not read. */
+    /** Starts the next step. Input may cause output, so the input waits while the remote peer does not read. */
     private void stepIfDue() {
         if (phase != Phase.CLOSED
                 && running == null

@@ -73,7 +73,7 @@ public final class Tunnel {
         }));
     }
 
-    /** Queues a frame. The caller bounds them by {@link #queuedBytes}. No effect once the tunnel has ended. */
+    /** Queues a frame, unless the tunnel has ended. The caller must bound the queue by {@link #queuedBytes}. */
     public void send(byte[] frame) {
         if (phase instanceof Phase.Connecting connecting) {
             connecting.frames().add(frame);
@@ -86,7 +86,7 @@ public final class Tunnel {
         return stream.queuedBytes();
     }
 
-    /** Drops what is queued. */
+    /** Closes the tunnel and drops its queued frames. */
     public void close() {
         end(CircuitEnd.Cause.CLOSED);
     }
@@ -121,7 +121,7 @@ public final class Tunnel {
         }
     }
 
-    /** Requires the end of the handshake. */
+    /** Returns the remote peer's key. The handshake must be complete. */
     PeerKey remoteKey() {
         return stream.session().remoteKey();
     }
@@ -201,7 +201,7 @@ public final class Tunnel {
         @Override
         public void onClosed(CircuitEnd end) {
             if (end.cause() == CircuitEnd.Cause.CLOSED) {
-                // Every tunnel is closed in the end. Only the handler knows whether it still expected something.
+                // Every tunnel is closed eventually. Only the handler knows whether it still expected a frame.
                 endAndReport(end.cause(), end.description());
             } else {
                 fail(end.cause(), end.description());

@@ -9,11 +9,11 @@ import io.ibid.core.env.PeerKey;
  */
 public interface TunnelSecurity {
 
-    /** Off the loop. A session whose handshake succeeds only with the holder of this key. */
+    /** Returns a session whose handshake succeeds only with the holder of this key. Runs off the loop. */
     Session connect(PeerKey responder);
 
     /**
-     * Off the loop.
+     * Returns the responder's session. Runs off the loop.
      *
      * @param isOnDialledLink whether the tunnel arrives over a link that this peer has dialled
      */
@@ -23,26 +23,32 @@ public interface TunnelSecurity {
     interface Session {
 
         /**
-         * Off the loop. Advances the handshake, decrypts and encrypts.
+         * Advances the handshake, decrypts and encrypts. Runs off the loop.
          *
          * @param received any piece of the remote peer's stream
-         * @param plaintext to send; empty until the handshake has ended
+         * @param plaintext the bytes to send; empty until the handshake has ended
          */
         Output process(byte[] received, byte[] plaintext);
 
-        /** After the handshake: what proves this peer's grant, together with its certificate. */
+        /**
+         * Returns the credential that proves this peer's grant, together with its certificate. The handshake must be
+         * complete.
+         */
         byte[] credential();
 
-        /** After the handshake: verifies the remote peer's {@link #credential}. */
+        /** Verifies the remote peer's {@link #credential}. The handshake must be complete. */
         Grant authenticate(byte[] credential);
 
-        /** After the handshake: the key that the remote peer has proved. Safe beside {@link #process}. */
+        /**
+         * Returns the key that the remote peer has proved in the handshake. It may be called while {@link #process}
+         * runs.
+         */
         PeerKey remoteKey();
     }
 
     /**
-     * @param ciphertext to send
-     * @param plaintext that was received
+     * @param ciphertext the bytes to send
+     * @param plaintext the bytes that were received
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Output(byte[] ciphertext, byte[] plaintext, boolean hasHandshakeEnded) {}

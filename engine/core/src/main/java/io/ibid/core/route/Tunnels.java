@@ -20,9 +20,9 @@ public final class Tunnels {
 
     public interface Acceptor {
         /**
-         * Takes a tunnel whose initiator is authenticated.
+         * Accepts a tunnel whose initiator is authenticated.
          *
-         * @throws IbidException to reject it; the initiator is told the message
+         * @throws IbidException to reject the tunnel; the initiator receives the message
          */
         Tunnel.Handler accept(Tunnel tunnel, Grant initiator);
     }
@@ -63,7 +63,7 @@ public final class Tunnels {
     }
 
     /**
-     * Opens a tunnel, which takes frames at once, and returns its handler.
+     * Opens a tunnel, which accepts frames at once, and returns its handler.
      *
      * @throws IbidException with the reason, if there is no route
      */
@@ -102,7 +102,7 @@ public final class Tunnels {
         return Objects.requireNonNull(acceptor).accept(tunnel, initiator);
     }
 
-    /** Completes the sentence "The login …"; null while it is valid. */
+    /** Returns the end of the sentence "The login …" for a login that has ended, and null for a valid one. */
     @Nullable
     String whyEnded(PeerKey device, Grant grant) {
         if (grant.isExpiredAt(clock.wallMs())) {
