@@ -20,7 +20,7 @@ public final class LinkShare {
     /**
      * Returns whether the channel may queue a frame. If it may not, {@link SideChannel.Handler#drained} will follow.
      */
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         queuedBytes = Math.min(queuedBytes, link.queuedBytes());
         return !limit.isReachedBy(queuedBytes);
     }

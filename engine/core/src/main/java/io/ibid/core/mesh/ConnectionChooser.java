@@ -255,11 +255,11 @@ public final class ConnectionChooser {
         dialing.removeIf(peer -> !peer.isDialing());
         long nextMs = Long.MAX_VALUE;
         for (Map.Entry<String, Map<Candidate, DiscoveredPeer>> source : bySource.entrySet()) {
-            long turnMs = rule.hasNeighbors() ? nowMs : nextTurnMs(source.getKey(), nowMs);
+            long dialableAtMs = rule.hasNeighbors() ? nowMs : nextDialMs(source.getKey(), nowMs);
             DialGate gate = gates.get(source.getKey());
             for (DiscoveredPeer peer : source.getValue().values()) {
                 peer.resolveKey(mesh);
-                long dueMs = isDialing(peer.candidate()) ? Long.MAX_VALUE : Math.max(peer.dueMs(), turnMs);
+                long dueMs = isDialing(peer.candidate()) ? Long.MAX_VALUE : Math.max(peer.dueMs(), dialableAtMs);
                 if (gate != null) {
                     dueMs = Math.max(dueMs, gate.opensAtMs(peer.candidate(), nowMs));
                 }
@@ -277,7 +277,7 @@ public final class ConnectionChooser {
      * Paces the dials of a first contact, which has no other delay. A dial to a dead address takes seconds, so the next
      * dial does not wait for its end. Each source is paced separately.
      */
-    private long nextTurnMs(String source, long nowMs) {
+    private long nextDialMs(String source, long nowMs) {
         return dialing.stream()
                 .filter(peer -> peer.source().equals(source))
                 .mapToLong(peer -> peer.dialingSinceMs() + TransportThreshold.DIAL_STAGGER_MS.value())

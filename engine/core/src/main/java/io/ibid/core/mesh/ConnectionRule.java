@@ -100,8 +100,8 @@ final class ConnectionRule {
     /** The number of links to other devices, discovered or not. */
     private final int degree;
 
-    private final boolean hasLanRoom;
-    private final boolean hasBluetoothRoom;
+    private final boolean hasLanCapacity;
+    private final boolean hasBluetoothCapacity;
 
     // The options, grouped by their place in the mesh.
     private final List<Option> outside = new ArrayList<>();
@@ -131,8 +131,8 @@ final class ConnectionRule {
         this.degree = devices.size();
         this.paths = new MeshPaths(topology, self, own, devices, trimDegree(LinkProfile.LAN) - 1);
         this.meshSize = paths.meshSize();
-        this.hasLanRoom = count(LinkProfile.LAN) < settings.limit(LinkProfile.LAN);
-        this.hasBluetoothRoom = count(LinkProfile.BLUETOOTH_LE) < settings.limit(LinkProfile.BLUETOOTH_LE);
+        this.hasLanCapacity = count(LinkProfile.LAN) < settings.limit(LinkProfile.LAN);
+        this.hasBluetoothCapacity = count(LinkProfile.BLUETOOTH_LE) < settings.limit(LinkProfile.BLUETOOTH_LE);
     }
 
     /**
@@ -143,8 +143,8 @@ final class ConnectionRule {
      */
     State consider(DiscoveredPeer peer, boolean isDialable, boolean isWeak) {
         Option option = new Option(peer, topology.number(peer.key()), isWeak);
-        boolean hasRoom = ChooserSettings.isBluetooth(option.profile()) ? hasBluetoothRoom : hasLanRoom;
-        boolean isOption = isDialable && hasRoom;
+        boolean hasCapacity = ChooserSettings.isBluetooth(option.profile()) ? hasBluetoothCapacity : hasLanCapacity;
+        boolean isOption = isDialable && hasCapacity;
         Neighbor neighbor = neighborsByKey.get(peer.key());
         if (neighbor != null) {
             if (isOption
@@ -164,8 +164,8 @@ final class ConnectionRule {
         if (isOption) {
             outside.add(option);
         }
-        isShuttingOut |= isDialable && !hasRoom;
-        return hasRoom ? State.PENDING : State.AT_CAPACITY;
+        isShuttingOut |= isDialable && !hasCapacity;
+        return hasCapacity ? State.PENDING : State.AT_CAPACITY;
     }
 
     /** Returns the best move for this reason, or null if the reason does not apply. */

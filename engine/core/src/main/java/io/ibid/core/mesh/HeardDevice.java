@@ -111,7 +111,7 @@ final class HeardDevice {
     }
 
     /** Returns the time from which the peer with this prefix may dial the device. */
-    long turnMs(int ownPrefix, long nowMs) {
+    long dialableAtMs(int ownPrefix, long nowMs) {
         return ownPrefix < prefix || TransportThreshold.YIELD_MS.isReachedBy(nowMs - unlinkedSinceMs)
                 ? nowMs
                 : unlinkedSinceMs + TransportThreshold.YIELD_MS.value();

@@ -106,7 +106,7 @@ final class OwnRecord {
     void onLinkUp() {
         if (phase == Phase.SUSPENDED) {
             boolean isTrue =
-                    signed != null && current.apply(signed.record().version()).saysSame(signed.record());
+                    signed != null && current.apply(signed.record().version()).hasSameFields(signed.record());
             phase = isTrue ? Phase.VALID : Phase.OUTDATED;
         }
     }
@@ -137,8 +137,8 @@ final class OwnRecord {
         PeerRecord before = signed == null ? null : signed.record();
         PeerRecord now = current.apply(
                 new Version(epoch, before == null ? 0 : before.version().sequence() + 1));
-        if (before != null && phase != Phase.OUTDATED && (now.saysSame(before) || !now.hasLinks())) {
-            phase = now.saysSame(before) ? Phase.VALID : Phase.SUSPENDED;
+        if (before != null && phase != Phase.OUTDATED && (now.hasSameFields(before) || !now.hasLinks())) {
+            phase = now.hasSameFields(before) ? Phase.VALID : Phase.SUSPENDED;
             isScheduled = false;
             return;
         }

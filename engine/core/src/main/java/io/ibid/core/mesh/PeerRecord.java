@@ -85,7 +85,7 @@ record PeerRecord(
     }
 
     /** Returns whether the two records are equal but for their versions. */
-    boolean saysSame(PeerRecord other) {
+    boolean hasSameFields(PeerRecord other) {
         return description.equals(other.description)
                 && hasServer == other.hasServer
                 && connections.equals(other.connections)

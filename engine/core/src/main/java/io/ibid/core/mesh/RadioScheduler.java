@@ -363,7 +363,7 @@ public final class RadioScheduler {
             if (isDialing || device == null || hasLinkAsGood(device)) {
                 return Long.MAX_VALUE;
             }
-            return device.isFresh(nowMs, stretch()) ? device.turnMs(ownPrefix, nowMs) : Long.MAX_VALUE;
+            return device.isFresh(nowMs, stretch()) ? device.dialableAtMs(ownPrefix, nowMs) : Long.MAX_VALUE;
         }
 
         private boolean hasLinkAsGood(HeardDevice device) {

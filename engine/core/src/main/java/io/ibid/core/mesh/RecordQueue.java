@@ -38,7 +38,7 @@ final class RecordQueue {
         if (owners.isEmpty()) {
             return;
         }
-        while (!owners.isEmpty() && link.hasRoom()) {
+        while (!owners.isEmpty() && link.hasCapacity()) {
             sendFrame(ChannelThreshold.PRESENCE_FRAME_BYTES);
         }
         isWaitingForLink = !owners.isEmpty();
@@ -59,7 +59,7 @@ final class RecordQueue {
      * for the remaining records.
      */
     int sendBurst(Threshold size) {
-        return link.hasRoom() ? sendFrame(size) : 0;
+        return link.hasCapacity() ? sendFrame(size) : 0;
     }
 
     boolean isEmpty() {

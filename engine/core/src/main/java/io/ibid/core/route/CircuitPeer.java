@@ -84,7 +84,7 @@ final class CircuitPeer implements SideChannel.Handler {
             return;
         }
         isPumping = true;
-        for (admitWaiting(); !ready.isEmpty() && share.hasRoom(); admitWaiting()) {
+        for (admitWaiting(); !ready.isEmpty() && share.hasCapacity(); admitWaiting()) {
             Leg leg = ready.removeFirst();
             CircuitMessage message = leg.poll(link.bulkAllowance());
             if (message != null) {

@@ -22,11 +22,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Whether and how a device with these parameters runs a remote query, and what it responds. */
+/** Decides whether and how a device with these parameters runs a remote query, and builds the response. */
 record RemoteQueryRules(ParameterValues values) {
     private static final Logger LOG = Logs.of(RemoteQueryRules.class);
 
-    /** The response of a device that runs no remote queries; null if it runs them. */
+    /** Returns the response of a device that runs no remote queries, or null if it runs them. */
     public @Nullable RemoteResponse rejection() {
         return values.get(Catalogue.ENABLE_REMOTE_QUERY)
                 ? null
@@ -46,7 +46,7 @@ record RemoteQueryRules(ParameterValues values) {
                 caller);
     }
 
-    /** Reads the rows of the execution. */
+    /** Reads the rows of the execution into a response. */
     public RemoteResponse response(Execution execution) {
         long bytesMax = values.get(Catalogue.REMOTE_QUERY_RESPONSE_SIZE_LIMIT_BYTES);
         ResponseRows.Writer rows = new ResponseRows.Writer();

@@ -1,4 +1,4 @@
-/** Remote queries to other devices. */
+/** Runs the remote queries that a device receives, and lists the peers that it can query. */
 @NullMarked
 package io.ibid.runtime.remote;
 

@@ -76,7 +76,7 @@ public final class AttachmentStore {
     }
 
     /**
-     * Takes in the content of a file.
+     * Adds the bytes of a file.
      *
      * @throws IbidException {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied},
      *     naming the file, and as {@link #add(InputStream)}
@@ -101,7 +101,10 @@ public final class AttachmentStore {
         return new IbidException(ErrorCode.STORE_ATTACHMENT_FILE_NOT_FOUND, "The file " + file + " " + what, cause);
     }
 
-    /** The end of a database or of its leader's term keeps its code, which tells a client whether to try again. */
+    /**
+     * Wraps a failed write. If the database has closed or its leader has changed, the error keeps its code, which tells
+     * a client whether to retry.
+     */
     private static IbidException writeFailed(Throwable cause) {
         return cause instanceof IbidException e && INTERRUPTIONS.contains(e.code())
                 ? new IbidException(e.code(), "Cannot store the attachment: " + e.getMessage(), e)
@@ -113,11 +116,11 @@ public final class AttachmentStore {
     }
 
     /**
-     * Takes in what the stream still gives; it is not closed. The content is durable when this returns, and stays as
-     * long as the result is open or a document has its token. What is here already is not kept twice.
+     * Adds the remaining bytes of a stream, and leaves the stream open. The blob is durable when this returns, and
+     * stays while the result is open or a document has its token. A blob that is here already is not stored twice.
      *
-     * @throws IbidException {@code store/failed-to-create-attachment} when the stream or the disk fails, and nothing is
-     *     left behind then; {@code query/execution} in the callback of a transaction that may write
+     * @throws IbidException {@code store/failed-to-create-attachment} if the stream or the disk fails, which leaves
+     *     nothing behind; {@code query/execution} in the callback of a transaction that may write
      */
     public HeldBlob add(InputStream in) {
         refuseNesting.run();
@@ -141,18 +144,18 @@ public final class AttachmentStore {
     }
 
     /**
-     * As {@link #add(InputStream)}, for a client with these permissions. Its tokens for the content then give readers
-     * access.
+     * Works like {@link #add(InputStream)}, for a client with these permissions. That client's tokens for the blob then
+     * give readers access.
      */
     public HeldBlob add(InputStream in, Permissions uploader) {
-        HeldBlob content = add(in);
+        HeldBlob blob = add(in);
         try {
             if (!uploader.readsEverything()) {
-                recordUpload(content.id(), uploader);
+                recordUpload(blob.id(), uploader);
             }
-            return content;
+            return blob;
         } catch (RuntimeException e) {
-            content.close();
+            blob.close();
             throw e;
         }
     }
@@ -191,7 +194,7 @@ public final class AttachmentStore {
         }
     }
 
-    /** Counts the complete contents, which takes time in proportion to their number. */
+    /** Counts the complete blobs, which takes time in proportion to their number. */
     public Attachments.Totals totals() {
         calls.enter(closed);
         try {
@@ -201,7 +204,7 @@ public final class AttachmentStore {
         }
     }
 
-    /** The content, if all of it is here. */
+    /** Returns the blob if it is complete. */
     public Optional<HeldBlob> find(AttachmentId id) {
         calls.enter(closed);
         try {
@@ -212,7 +215,7 @@ public final class AttachmentStore {
         }
     }
 
-    /** The content, if all of it is here and a client with these permissions may read it. */
+    /** Returns the blob if it is complete and a client with these permissions may read it. */
     public Optional<HeldBlob> find(AttachmentId id, Permissions reader) {
         calls.enter(closed);
         try (Published now = database.published()) {
@@ -232,13 +235,13 @@ public final class AttachmentStore {
         }
     }
 
-    /** Whether the content belongs to diagnostics that the reader may not have. See {@link DiagnosticArchives}. */
-    private static boolean isWithheld(Image image, HeldBlob content, Permissions reader) {
+    /** Returns whether the blob belongs to diagnostics that the reader may not have. See {@link DiagnosticArchives}. */
+    private static boolean isWithheld(Image image, HeldBlob blob, Permissions reader) {
         Predicate<String> isAllowed =
                 collection -> AccessRules.ofCollection(collection).isMetBy(reader);
-        return References.first(image, content.id(), isAllowed.negate(), document -> true) != null
-                && (DiagnosticArchives.beginsOne(content.read(0, DiagnosticArchives.START_BYTES))
-                        || References.first(image, content.id(), isAllowed, document -> true) == null);
+        return References.first(image, blob.id(), isAllowed.negate(), document -> true) != null
+                && (DiagnosticArchives.beginsOne(blob.read(0, DiagnosticArchives.START_BYTES))
+                        || References.first(image, blob.id(), isAllowed, document -> true) == null);
     }
 
     /** See {@link UnreferencedBlobs#list}. */
@@ -251,7 +254,7 @@ public final class AttachmentStore {
         }
     }
 
-    /** Erases a content that no document refers to. */
+    /** Erases a blob that no document refers to. */
     public Erasure erase(AttachmentId id) {
         return erase(done -> database.attachments().unreferenced().erase(id, done::complete));
     }
@@ -304,7 +307,7 @@ public final class AttachmentStore {
     }
 
     /**
-     * From now on, fetches every content that a document refers to. To be called at most once; a server does it by
+     * From now on, fetches every blob that a document refers to. It may be called only once, and a server calls it
      * itself.
      */
     public void fetchAutomatically() {
