@@ -17,21 +17,24 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** Routes the calls of pages to their handlers, and tracks those that have not ended. Loop only. */
+/** Routes the calls of clients to their handlers, and tracks the calls that have not ended. Loop only. */
 public final class Calls {
-    /** The memory of one call's arguments: a quarter of the heap that the engine plans with. */
+    /**
+     * The most memory that the decoded arguments of one call may take. It is a quarter of the heap that the Wasm plans
+     * with.
+     */
     private static final long PARSED_BYTES_MAX = 256 << 20;
 
     private static final Logger LOG = Logs.of(Calls.class);
 
-    /** The kind of a message to a page. JavaScript sees the ordinal. */
+    /** The kind of a message to a client. Other languages see the ordinal. */
     public enum Kind {
         REPLY,
         ERROR,
         EVENT
     }
 
-    /** Carries messages to pages. */
+    /** Carries messages to clients. It must not block, and on a host with threads any thread may call it. */
     public interface Outbox {
         void post(String client, long id, Kind kind, byte[] cbor);
     }
@@ -47,7 +50,7 @@ public final class Calls {
         this.outbox = outbox;
     }
 
-    /** What the handler throws fails the call. */
+    /** Sets the handler of a call. An exception of the handler fails the call. */
     public void register(String method, Consumer<Call> handler) {
         if (handlers.put(method, handler) != null) {
             throw new AssertionError("two handlers for " + method);
@@ -60,7 +63,7 @@ public final class Calls {
         handlers.put(method, call -> interceptor.accept(call, () -> handler.accept(call)));
     }
 
-    /** The listener gets each client that has closed or frozen, after its calls were cancelled. */
+    /** Adds a listener that receives each client that has disconnected, after its calls were cancelled. */
     public void onDisconnect(Consumer<String> listener) {
         disconnectListeners.add(listener);
     }
@@ -85,7 +88,7 @@ public final class Calls {
         }
     }
 
-    /** Decodes arguments that a page has encoded. */
+    /** Decodes the arguments that a client has encoded. */
     public static Value.Struct decode(byte[] arguments) {
         try {
             return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX))
@@ -104,7 +107,7 @@ public final class Calls {
         }
     }
 
-    /** Cancels the calls of a client. One that was frozen may come back, and send them again. */
+    /** Cancels the calls of a client. The client may come back and send them again, as a frozen tab does. */
     public void disconnect(String client) {
         for (OpenCall call : List.copyOf(open.values())) {
             if (call.client().equals(client)) {
@@ -114,12 +117,12 @@ public final class Calls {
         disconnectListeners.forEach(listener -> listener.accept(client));
     }
 
-    /** Cancels all calls without a message. Their clients send them again to the next leader. */
+    /** Cancels all calls without a message. */
     public void cancelAll() {
         List.copyOf(open.values()).forEach(OpenCall::cancel);
     }
 
-    /** A failure as pages get it: {@code {code, message}}. */
+    /** Returns a failure as clients receive it: {@code {code, message}}. */
     public static Value.Struct describe(Throwable cause) {
         if (cause instanceof IbidException known) {
             return error(known.code().text(), String.valueOf(known.getMessage()));

@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets a page's connection request handler approve each connection. Of several pages, the last to set a handler
- * decides.
+ * Lets the connection request handler of a client approve each connection. If several clients have one, the newest
+ * handler decides.
  */
 final class ConnectionRequests {
     private final Env env;
     private final ConnectionGate gate;
     private final List<Call> handlers = new ArrayList<>();
-    /** The keys are random, because a page sends its decision again to a new leader. */
+    /**
+     * The requests that await a decision. Their ids are random, because a tab may send its decision again to a later
+     * engine.
+     */
     private final Map<Long, Consumer<Boolean>> undecided = new HashMap<>();
 
     ConnectionRequests(Engine engine) {

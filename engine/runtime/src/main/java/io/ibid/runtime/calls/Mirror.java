@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** A value of which pages keep a copy, because their getters are synchronous. */
+/** A value of which clients keep a copy, because their getters are synchronous. */
 final class Mirror {
     private final Supplier<Value> source;
     private final Set<Call> watches = new LinkedHashSet<>();

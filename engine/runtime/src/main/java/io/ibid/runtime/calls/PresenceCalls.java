@@ -11,8 +11,8 @@ import io.ibid.runtime.sync.PresenceJson;
 import io.ibid.runtime.version.Release;
 
 /**
- * Introduces this device, and mirrors the presence graph. The name and the metadata are those that any page has set
- * last.
+ * Introduces this device to the mesh, and mirrors the presence graph. The name and the metadata are the last ones that
+ * any client has set.
  */
 final class PresenceCalls {
     private final Database database;

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes results for pages. Rows travel in parts, each a message of its own, so that no task of a page is long. A part
- * is a byte string of rows, each as four bytes of length and its CBOR. Every message has {@code part}, which counts
- * from 0, and {@code rows}.
+ * Encodes results for clients. Rows travel in parts, each a message of its own, so that a client never has to decode
+ * much at once. A part is a byte string in which each row has four bytes of length and then its CBOR. Every message has
+ * {@code part}, which counts from 0, and {@code rows}.
  */
 public final class Replies {
     static final int PART_BYTES = 128 << 10;
@@ -49,7 +49,9 @@ public final class Replies {
                 .build();
     }
 
-    /** A whole result, to be sent later. {@code ids} has the CBOR of the ids that a mutation wrote. */
+    /**
+     * Encodes a whole result for {@link #send}. The field {@code ids} has the CBOR of the ids that a mutation wrote.
+     */
     static Value.Struct of(Result result) {
         List<Value> earlier = new ArrayList<>();
         Value.Struct reply = split(result.rest(), earlier::add);
@@ -59,7 +61,7 @@ public final class Replies {
         return earlier.isEmpty() ? reply : reply.with("earlier", new Value.Array(earlier));
     }
 
-    /** A failure, to be sent later. */
+    /** Encodes a failure for {@link #send}. */
     public static Value.Struct of(Throwable failure) {
         return Calls.describe(failure);
     }

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns an observer's last result into its next.
+ * The difference that turns an observer's previous result into the next one.
  *
- * @param runs pairs of a start and a length, in the order of the next result. A start is a position in the last result
- *     followed by {@code rows}
- * @param rows those that the last result lacks
+ * @param runs pairs of a start and a length, in the order of the next result. A start is a position in the list of the
+ *     previous result followed by {@code rows}
+ * @param rows the rows that the previous result lacks
  */
 record ResultPatch(List<Value> runs, List<ResultRow> rows) {
 
@@ -37,7 +37,7 @@ record ResultPatch(List<Value> runs, List<ResultRow> rows) {
         return new ResultPatch(runs, rows);
     }
 
-    /** Each row's position in the last result, or -1. */
+    /** Returns the position that each row had in the previous result, or -1 for a new row. */
     private static int[] keptPositions(int lastSize, int size, Difference difference) {
         int[] sources = new int[size];
         boolean[] isPlaced = new boolean[size];

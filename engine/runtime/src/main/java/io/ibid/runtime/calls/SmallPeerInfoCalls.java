@@ -5,7 +5,10 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.value.Value;
 
-/** The application's part in the report of this device to servers. Its metadata is kept in the local state. */
+/**
+ * The calls that control the application's part of this device's report to servers. The metadata is kept in the local
+ * state.
+ */
 final class SmallPeerInfoCalls {
     private static final String NAMESPACE = "small_peer_info";
     private static final String METADATA = "metadata";

@@ -12,7 +12,7 @@ record ComputedCollection(String name, Supplier<List<Value.Struct>> source) impl
         return source.get();
     }
 
-    /** A row with a name and one value. */
+    /** Returns a row that has a name and one value. */
     static Value.Struct row(String id, Value value) {
         return Value.Struct.builder()
                 .put("_id", Value.of(id))

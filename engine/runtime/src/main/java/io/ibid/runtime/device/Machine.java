@@ -2,7 +2,7 @@ package io.ibid.runtime.device;
 
 import java.util.Map;
 
-/** What the system collections report about the runtime and the disk of a database. Any thread. */
+/** The runtime and the disk of a database, as presence and the system collections report them. Any thread. */
 public interface Machine {
     /** Returns the name of the device, which the application may replace. */
     String name();
@@ -13,13 +13,13 @@ public interface Machine {
     /** Returns where the database is kept: {@code files}, {@code opfs} or {@code memory}. */
     String storageKind();
 
-    /** The language of the SDK. */
+    /** Returns the language of the SDK. */
     String language();
 
-    /** The operating system, with the processor or the browser. */
+    /** Returns the operating system, with the processor or the browser. */
     String platform();
 
-    /** The commit that the SDK was built from, or {@code unknown}. */
+    /** Returns the commit that the SDK was built from, or {@code unknown}. */
     String commit();
 
     int cores();
@@ -27,8 +27,8 @@ public interface Machine {
     long memoryBytes();
 
     /**
-     * Bytes by their key in {@code system:system_info}, without those that the runtime does not reveal. May scan the
-     * files.
+     * Returns sizes in bytes by their key in {@code system:system_info}, without those that the runtime does not
+     * reveal. It may scan the files.
      */
     Map<String, Long> diskUsage();
 }

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The system collections about this process and the work of its database: gauges and counters as they are when they are
- * read.
+ * The collections {@code system:vitals}, {@code system:metrics} and {@code system:transports_info}. Each computes its
+ * rows when it is read.
  */
 public final class ProcessInfo {
     private final long openedNs;
@@ -27,8 +27,8 @@ public final class ProcessInfo {
     private final boolean hasMetrics;
 
     /**
-     * @param syncs how often the log was made durable
-     * @param statementMemoryBytes what the running statements have taken
+     * @param syncs returns the number of fsyncs
+     * @param statementMemoryBytes returns the memory that the running statements hold
      */
     public ProcessInfo(
             Database database,
@@ -45,7 +45,7 @@ public final class ProcessInfo {
         this.hasMetrics = database.parameters().current().get(Catalogue.METRICS_EXPORTER_VIRTUAL_COLLECTION_ENABLED);
     }
 
-    /** Lets statements read it. */
+    /** Registers the three collections with the store. */
     public void register() {
         database.store().register(new ComputedCollection("vitals", this::vitals));
         database.store().register(new ComputedCollection("metrics", this::metrics));

@@ -9,9 +9,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The last errors in the log of this process, for those who cannot see the log. Any thread. */
+/** The last errors in the log of this process, for an operator who cannot see that log. Any thread. */
 final class RecentErrors {
-    /** The only one: all databases of a process share its log. */
+    /** There is one instance, because all databases of a process share its log. */
     static final RecentErrors INSTANCE = new RecentErrors();
 
     private final Deque<Value> errors = new ArrayDeque<>();
@@ -32,7 +32,7 @@ final class RecentErrors {
         }
     }
 
-    /** The latest last. */
+    /** Returns the errors, oldest first. */
     Value latest() {
         synchronized (errors) {
             return new Value.Array(List.copyOf(errors));

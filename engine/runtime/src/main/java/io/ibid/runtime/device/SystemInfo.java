@@ -35,7 +35,7 @@ public final class SystemInfo implements SystemCollection {
     private volatile @Nullable Sample latest;
     private volatile boolean hidesErrors;
 
-    /** @param listening the open ports */
+    /** @param listening returns the addresses of the open ports */
     public SystemInfo(Database database, Machine machine, Supplier<List<String>> listening) {
         this.database = database;
         this.machine = machine;

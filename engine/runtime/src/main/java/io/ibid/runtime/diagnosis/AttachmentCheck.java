@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Names the attachment contents that a server lacks and is not fetching, and an object store that cannot take them. A
- * device fetches on demand, so it lacks none.
+ * Reports the attachments that a server lacks and is not fetching, and an object store that rejects them. A device
+ * fetches on demand, so this check does not apply to it.
  */
 final class AttachmentCheck {
     private AttachmentCheck() {}

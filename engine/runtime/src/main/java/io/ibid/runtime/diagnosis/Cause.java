@@ -79,7 +79,7 @@ public enum Cause {
         this.remedy = remedy;
     }
 
-    /** The {@code cause} in {@code system:sync_diagnosis}. */
+    /** Returns the value of the field {@code cause} in {@code system:sync_diagnosis}. */
     public String code() {
         return name().toLowerCase(Locale.ROOT);
     }

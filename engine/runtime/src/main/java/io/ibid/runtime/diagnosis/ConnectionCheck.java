@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * peers attempt.
  */
 final class ConnectionCheck {
-    /** Failures that a device which was switched off, a port scanner or a load balancer's probe causes too. */
+    /**
+     * The failures that prove no fault, because a switched-off device, a port scanner or a load balancer's probe causes
+     * them too.
+     */
     private static final Set<Kind> INCONCLUSIVE = EnumSet.of(
             Kind.UNKNOWN_HOST,
             Kind.REFUSED,
@@ -99,8 +102,8 @@ final class ConnectionCheck {
     }
 
     /**
-     * Announcements on the LAN outlive their devices, so a peer that does not respond there matters only to a peer that
-     * has nobody else. A radio has just heard its candidates.
+     * Reports a discovered peer that cannot be reached. An announcement on the LAN outlives its device, so a silent
+     * peer there is reported only if this peer has no other connection. A peer on a radio was heard a moment ago.
      */
     private void checkDiscovered(CandidateStatus status) {
         String address = status.candidate().addresses().getFirst();
@@ -112,7 +115,7 @@ final class ConnectionCheck {
                 }
             }
             case UNREACHABLE, REJECTED, AT_CAPACITY, OTHER_GROUP -> {
-                // Without a failure, this peer has had no capacity to try.
+                // A candidate without a failure was never dialled, because this peer had no capacity for another link.
                 ConnectionFailure failure = Objects.requireNonNullElse(status.failure(), NO_ROOM);
                 if (failure.kind() == Kind.ABANDONED) {
                     if (facts.isAlone()) {
@@ -125,7 +128,7 @@ final class ConnectionCheck {
         }
     }
 
-    /** Peers of several sync groups share a network by design. */
+    /** Returns false for a peer of another sync group, because several groups share a network by design. */
     private static boolean isFault(ConnectionFailure failure) {
         return !INCONCLUSIVE.contains(failure.kind()) && failure.kind() != Kind.OTHER_SYNC_GROUP;
     }

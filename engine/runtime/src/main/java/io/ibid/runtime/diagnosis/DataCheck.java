@@ -67,7 +67,9 @@ final class DataCheck {
                         .withCollection(collection)));
     }
 
-    /** A device that may read nothing is meant only to write. */
+    /**
+     * Returns whether a peer needs a subscription and has none. A device that may read nothing is meant only to write.
+     */
     private static boolean lacksSubscription(List<SubscriptionQuery> subscriptions, Grant grant) {
         return subscriptions.isEmpty() && !grant.permissions().read().coversNothing();
     }

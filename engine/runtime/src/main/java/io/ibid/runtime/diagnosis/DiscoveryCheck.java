@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why discovery on the LAN finds nobody. Discovery is on by default and networks are shared, so a peer that
- * has a connection does not complain about what else it hears, or does not hear.
+ * Explains why discovery on the LAN finds no peer. Discovery is on by default and networks are shared, so a peer that
+ * has a connection reports nothing about the announcements that it receives or misses.
  */
 final class DiscoveryCheck {
     private DiscoveryCheck() {}
@@ -90,7 +90,10 @@ final class DiscoveryCheck {
                 : null;
     }
 
-    /** Discovery that has interfaces has opened its ports, so only sending can have failed. */
+    /**
+     * Returns the finding for a failed discovery. If discovery has interfaces, it has opened its ports, so only sending
+     * can have failed.
+     */
     private static Finding whyFailed(LanStatus lan) {
         return lan.networks().isEmpty()
                 ? new Finding(Cause.DISCOVERY_FAILED, "This peer cannot search the LAN (" + lan.error() + ").")

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * All that the checks may know.
+ * The input of all checks.
  *
  * @param collections the user collections that have or had documents here
- * @param names a remote peer as a sentence names it
+ * @param names returns the name of a remote peer, for use in a sentence
  */
 record Facts(
         PeerKey self,
@@ -47,17 +47,17 @@ record Facts(
                 .anyMatch(neighbour -> neighbour.peer().peerKey().equals(peer));
     }
 
-    /** Whether the peer is connected to this one, directly or through relays. */
+    /** Returns whether the peer is connected to this one, directly or through relays. */
     boolean isInMesh(PeerKey peer) {
         return isNeighbour(peer) || graph.member(peer) != null;
     }
 
-    /** Whether sync has run so briefly that it is normal to have discovered nobody. */
+    /** Returns whether sync has run so briefly that it is normal to have discovered no peer. */
     boolean isFirstSearch() {
         return !SyncThreshold.FIRST_SEARCH_MS.isReachedBy(sync.runningMs());
     }
 
-    /** Whether this peer listens, dials or searches by any other means than a radio. */
+    /** Returns whether this peer listens, dials or searches by any other means than a radio. */
     boolean usesNetwork() {
         return isServer
                 || isListening

@@ -51,9 +51,12 @@ record Finding(
         return new Finding(cause, message, peer, address, collection, other);
     }
 
-    /** Stays the same for as long as the finding lasts, so that an observer can tell new findings from old ones. */
+    /**
+     * Returns an id that stays the same while the finding lasts, so that an observer can tell new findings from old
+     * ones.
+     */
     String id() {
-        // A driver may report several problems of one kind, which differ only in their words.
+        // A driver may report several problems of one kind, which differ only in their messages.
         String variant = ownRemedy == null ? null : Integer.toHexString(message.hashCode());
         return Stream.of(cause.code(), peer, address, collection, variant)
                 .filter(Objects::nonNull)

@@ -27,7 +27,7 @@ final class HandoverCheck {
     }
 
     /**
-     * Whether the neighbour is connected to a server, or to a peer that is known to have the right to write the
+     * Returns whether the neighbour is connected to a server, or to a peer that is known to have the right to write the
      * document.
      */
     private static boolean hasOtherSource(Facts facts, Neighbour neighbour, DocumentKey key) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Names damage of the store, and sums up {@code system:losses} with one finding for each reason. */
+/** Reports damage of the store, and summarizes {@code system:losses} with one finding for each reason. */
 final class LossCheck {
     private LossCheck() {}
 
@@ -43,7 +43,7 @@ final class LossCheck {
     }
 
     private static Finding finding(List<Value.Struct> rows) {
-        // A row without a document tells what has happened, and the others what that has cost.
+        // A row without a document describes the event. The other rows list the documents that it has cost.
         Value.Struct event = rows.stream()
                 .filter(row -> row.get("collection").equals(Value.NULL))
                 .findFirst()

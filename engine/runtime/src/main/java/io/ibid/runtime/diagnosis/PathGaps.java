@@ -25,12 +25,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the pairs of peers in one presence graph that have documents for each other, and no path on which every relay
- * subscribes to those documents and may pass them on. It finds a gap if this peer is one of its ends, or its relay.
+ * Finds the pairs of peers in one presence graph that have documents for each other, but no path on which every relay
+ * subscribes to those documents and may forward them. A gap is reported if this peer is one of its two ends, or the
+ * relay.
  *
- * <p>It reports only what is certain. Two conditions cannot be compared by their hashes, so a filtered subscription
- * counts as too narrow only if an end takes the whole collection. A relay counts as carrying everything if its
- * subscriptions or rights are unknown, or if its rules cannot be compared with those of the ends.
+ * <p>Only certain gaps are reported. Two conditions cannot be compared by their hashes, so a filtered subscription
+ * counts as too narrow only if one end subscribes to the whole collection. A relay is assumed to forward everything if
+ * its subscriptions or rights are unknown, or if its rules cannot be compared with those of the ends.
  */
 final class PathGaps {
 
@@ -41,7 +42,7 @@ final class PathGaps {
         PERMISSIONS
     }
 
-    /** A null key stands for the servers. */
+    /** The two ends of a gap. A null key stands for the servers. */
     record Ends(@Nullable PeerKey one, @Nullable PeerKey other, String collection) {}
 
     record Gap(Ends ends, PeerKey relay, Obstacle obstacle) {}
@@ -49,7 +50,7 @@ final class PathGaps {
     /** How much of a collection a peer subscribes to, in ascending order. */
     private enum Interest {
         NONE,
-        /** It has documents of the collection, and no subscription. */
+        /** The peer has documents of the collection, and no subscription. */
         OFFERS,
         FILTERED,
         WHOLE,
@@ -115,7 +116,10 @@ final class PathGaps {
         return gaps;
     }
 
-    /** Presence carries only the hashes of names, so a peer can check the collections that it or a neighbour uses. */
+    /**
+     * Returns the collections that this peer or a neighbour uses. No others can be checked, because presence carries
+     * only the hashes of names.
+     */
     private static SortedSet<String> knownCollections(Facts facts) {
         SortedSet<String> names = new TreeSet<>(facts.collections());
         facts.sync().subscriptions().forEach(query -> names.add(query.collection()));
@@ -176,14 +180,14 @@ final class PathGaps {
         }
     }
 
-    /** The documents in question: some of a set of ids, or all of them. */
+    /** The documents whose paths are checked: either a set of ids, or the whole collection. */
     private final class Demand {
         private final String collection;
         private final int hash;
         private final IdSet ids;
         private final Interest least;
 
-        // The searches from the servers, made when first needed.
+        // The result of the search from the servers. It is null until it is needed.
         private @Nullable Map<Node, Node> toServer;
         private @Nullable Map<Node, Node> fromServer;
 
@@ -217,8 +221,8 @@ final class PathGaps {
         }
 
         /**
-         * Searches from one end, through the peers that relay first. Returns for each node the first peer on its path
-         * that does not relay, or the start if there is none.
+         * Searches the graph from one end, and prefers paths through relays. Returns for each node the first peer on
+         * its path that does not relay, or the start if there is no such peer.
          */
         private Map<Node, Node> blockers(Node start, Predicate<Node> isRelay) {
             Map<Node, Node> blockers = new LinkedHashMap<>(Map.of(start, start));
@@ -244,8 +248,8 @@ final class PathGaps {
         }
 
         /**
-         * The relay that keeps the sender's documents from the receiver; null if there are none, or if they arrive by
-         * way of a server.
+         * Returns the relay that keeps the sender's documents from the receiver. Returns null if the sender has no
+         * documents for it, or if they arrive through a server.
          *
          * @param direct the first peer between the two that does not relay
          */
@@ -268,8 +272,8 @@ final class PathGaps {
         }
 
         /**
-         * What a peer only offers to the server probably matches the filter of its relay, as with a shop's sensor and
-         * its gateway.
+         * Returns whether the receiver needs the sender's documents. Documents that a peer only offers to the server
+         * probably match the filter of its relay, as with a shop's sensor and its gateway.
          */
         private boolean needs(Node receiver, Node sender) {
             boolean mayMatchFilter = receiver == server && least == Interest.WHOLE && !isSubscribedBy(sender);
@@ -315,7 +319,10 @@ final class PathGaps {
                     : isRelayedBy(node);
         }
 
-        /** False if the rules are known to cover none of the ids or, where all are demanded, only a part. */
+        /**
+         * Returns false if the rules are known to cover none of the ids. If the whole collection is demanded, rules
+         * that cover only a part give false too.
+         */
         private boolean mayCover(RuleSummary rules) {
             return rules.of(hash).stream()
                     .anyMatch(covered -> !covered.isDisjointFrom(ids)

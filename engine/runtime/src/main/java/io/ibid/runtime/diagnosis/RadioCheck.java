@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Explains why a radio does not work, or hears nobody; {@link ConnectionCheck} explains the dials that fail. Radios are
- * enabled by default, so one that the user has not requested matters only if the device has it, and is alone or hears
- * its peers on it.
+ * Explains why a radio does not work, or finds no peer. {@link ConnectionCheck} explains the dials that fail. Radios
+ * are enabled by default, so a radio that the user has not requested is reported only if the device has it, and either
+ * has no connection or finds its peers on that radio.
  */
 final class RadioCheck {
     private final Facts facts;
@@ -31,7 +31,7 @@ final class RadioCheck {
                 .toList();
     }
 
-    /** Whether the radio is enabled, and either exists or was requested. */
+    /** Returns whether the radio is enabled, and either exists or was requested. */
     static boolean isTransport(RadioStatus radio) {
         return switch (radio.state()) {
             case STOPPED, DISABLED -> false;
@@ -77,7 +77,10 @@ final class RadioCheck {
         return problem.remedy().isBlank() ? finding : finding.withRemedy(problem.remedy());
     }
 
-    /** A peer that was heard before has the right key, so strangers beside it explain nothing. */
+    /**
+     * Returns the finding for a radio without neighbours. A peer that was in range earlier has the right key, so
+     * foreign advertisements are not given as the cause then.
+     */
     private Finding whyNobodyIsHeard() {
         OptionalLong lostMs =
                 radio.lost().stream().mapToLong(RadioStatus.Sighting::ageMs).min();

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the relays that keep documents from the peers behind them, by their subscriptions or by their permissions. A
- * gap that the links of the last seconds would close is no fault yet, and neither is one that the connection rule has
- * had no time to close.
+ * Reports the relays whose subscriptions or permissions keep documents from the peers behind them. A gap is not
+ * reported if a link that was lost in the last seconds would close it, or if the connection rule has had no time to
+ * close it.
  */
 final class RelayCheck {
 

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the sync scopes that keep a collection from a peer whose subscription names it. A server takes every collection
- * without naming any, so a scope that excludes servers counts as meant, unless another device asks that server for the
- * collection.
+ * Finds the sync scopes that keep a collection from a peer that subscribes to it. A server accepts every collection
+ * without subscribing, so a scope that excludes servers counts as intended, unless another device asks that server for
+ * the collection.
  */
 final class ScopeCheck {
 
     private final Facts facts;
 
-    /** With the links that are reconnecting. */
+    /** The presence graph, including the links that are reconnecting. */
     private final PresenceGraph graph;
 
     /** The collections that this peer subscribes to and, if it is a server, those that its devices expect from it. */
@@ -48,7 +48,10 @@ final class ScopeCheck {
         return check.findings;
     }
 
-    /** A device that itself keeps a collection from the server does not expect it from there. */
+    /**
+     * Adds the collections that a device expects from this server. They exclude those that the device itself keeps from
+     * the server.
+     */
     private void addExpectations(Neighbour device) {
         device.subscriptions().stream()
                 .map(SubscriptionQuery::collection)
@@ -72,8 +75,8 @@ final class ScopeCheck {
     }
 
     /**
-     * A remote peer does not say which scope it has. While both have a server, that may be BigPeerOnly, and the
-     * documents may come from there.
+     * Checks the collections that a neighbour withholds. A remote peer does not reveal its scope. While both peers have
+     * a server, that scope may be BigPeerOnly, and the documents may arrive from the server.
      */
     private void checkRemoteScopes(Neighbour neighbour) {
         for (String collection : neighbour.withheld()) {

@@ -13,8 +13,8 @@ final class Sentences {
     private Sentences() {}
 
     /**
-     * Such as {@code peer "till-2" (pkAjEXJ7cn)}. Devices may have equal names, so the beginning of the key is always
-     * there.
+     * Returns a name such as {@code peer "till-2" (pkAjEXJ7cn)}. Devices may have equal names, so it always includes
+     * the beginning of the key.
      */
     static String peer(PeerKey key, @Nullable String deviceName) {
         String start = key.toString().substring(0, KEY_CHARS);
@@ -23,7 +23,7 @@ final class Sentences {
                 : "peer " + quoted(deviceName) + " (" + start + ")";
     }
 
-    /** For a name that a remote peer may have chosen. */
+    /** Quotes a name, which may come from a remote peer. */
     static String quoted(String name) {
         return '"' + shortened(name) + '"';
     }
@@ -38,7 +38,7 @@ final class Sentences {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
-    /** Rounded to the largest unit of which there are at least two. */
+    /** Formats a duration, rounded to the largest unit of which there are at least two. */
     static String duration(long ms) {
         Duration time = Duration.ofMillis(ms).plusSeconds(30);
         if (time.toDays() >= 2) {

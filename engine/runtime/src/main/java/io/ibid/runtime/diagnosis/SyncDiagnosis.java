@@ -68,7 +68,10 @@ public final class SyncDiagnosis implements SystemCollection {
         return remedy == null ? finding.row() : finding.row().with("remedy", Value.of(remedy));
     }
 
-    /** A server may find the same cause on thousands of devices. The last finding that is listed counts the others. */
+    /**
+     * Limits the findings of one cause, which a server may have for thousands of devices. The last listed finding
+     * counts the others.
+     */
     private static List<Finding> limited(List<Finding> alike) {
         List<Finding> listed = new ArrayList<>(alike.subList(0, FINDINGS_PER_CAUSE.cap(alike.size())));
         if (listed.size() < alike.size()) {
@@ -154,7 +157,7 @@ public final class SyncDiagnosis implements SystemCollection {
                 : Facts.OwnLogin.REVOKED;
     }
 
-    /** From presence, or from what the device has reported to this server. */
+    /** Returns the name of a device from presence, or from the report that the device has sent to this server. */
     private @Nullable String deviceName(PeerKey peer, PresenceGraph graph, Published snapshot) {
         PresenceGraph.Member member = graph.member(peer);
         PeerDescription description = member == null ? null : member.description();

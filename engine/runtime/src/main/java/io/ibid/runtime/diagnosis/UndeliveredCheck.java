@@ -10,14 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Names the undelivered work that needs more than a connection and that no other check shows: hidden work, and refused
- * or damaged contents.
+ * Reports the undelivered work that a connection alone would not deliver, and that no other check shows: hidden work,
+ * and rejected or damaged attachments.
  */
 final class UndeliveredCheck {
     private UndeliveredCheck() {}
 
     static List<Finding> findings(Database database, Published snapshot) {
-        // Nothing is hidden then, and listing the visible work may take a scan of all documents.
+        // Without retained work nothing is hidden, and listing the visible work may scan all documents.
         if (snapshot.retained().count() == 0
                 && LoginTable.presentSince(snapshot.image()) == 0
                 && database.attachments().tooLargeForServer().isEmpty()

@@ -4,29 +4,29 @@ import io.ibid.core.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a credential needs for a route, a statement or a collection: a least role, and a condition on its permissions.
- * See {@link AccessRules}.
+ * The requirement that a credential must meet for a route, a statement or a collection: a minimum role, and a condition
+ * on its permissions. See {@link AccessRules}.
  */
 public enum AccessRule {
     NONE,
-    /** The permissions then decide about each document. */
+    /** Any reader passes, and its permissions decide about each document. */
     READ,
-    /** For what belongs to no document, so that permissions cannot select from it. */
+    /** For data that belongs to no document, so that permissions cannot filter it. */
     READ_ALL,
     /**
-     * For what devices never sync: remote queries, logs, support bundles and reports. Every admin has these
+     * For data that devices never sync: remote queries, logs, support bundles and reports. Every admin has these
      * permissions.
      */
     DIAGNOSTICS,
-    /** The permissions then decide about each document. */
+    /** Any writer passes, and its permissions decide about each document. */
     WRITE,
-    /** For what stores something before any document is checked. */
+    /** For a request that stores data before any document is checked. */
     WRITE_SOME,
     /** Administration could bypass permissions, so it needs all of them. */
     ADMIN,
     OPERATOR;
 
-    /** What these permissions lack, as the object of "needs"; null if they suffice. */
+    /** Returns the permission that is missing, worded as the object of "needs", or null if the permissions suffice. */
     public @Nullable String lackOf(Permissions held) {
         return switch (this) {
             case NONE, READ, WRITE -> null;

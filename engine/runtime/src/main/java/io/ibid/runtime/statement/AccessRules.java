@@ -22,19 +22,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The one table of who may do what: the {@link AccessRule} of every route, kind of statement, and collection that has
- * one. The server's dispatcher applies it to routes, and {@link Rights} to statements. {@code AccessRulesTest} compares
- * the manual with it.
+ * The one table of access rights. It has the {@link AccessRule} of every route, of every kind of statement, and of the
+ * collections that have a rule. The server's dispatcher applies it to routes, and {@link Rights} applies it to
+ * statements. {@code AccessRulesTest} compares the manual with it.
  */
 public final class AccessRules {
-    /** To insert into a {@code system:} collection, or delete from one. */
+    /** The rule for inserting into a {@code system:} collection, or deleting from one. */
     public static final AccessRule SYSTEM_CHANGE = ADMIN;
 
     private static final SortedMap<String, AccessRule> ROUTES = new TreeMap<>();
     private static final SortedMap<String, AccessRule> SYSTEM = new TreeMap<>();
     private static final Set<String> FOR_SMALL_PEERS = new TreeSet<>();
 
-    /** A device's report quotes its log. The rule also covers the attachments of these collections. */
+    /**
+     * The rules of stored collections, which also cover their attachments. A device's report needs one because it
+     * quotes the log.
+     */
     private static final Map<String, AccessRule> STORED =
             Map.of(DocumentKey.SMALL_PEER_INFO, DIAGNOSTICS, SyncScopes.SUPPORT_BUNDLES, DIAGNOSTICS);
 
@@ -120,7 +123,10 @@ public final class AccessRules {
 
     private AccessRules() {}
 
-    /** The rule of one kind. What EXPLAIN, PROFILE or ADVISE carries needs its own rule too. */
+    /**
+     * Returns the rule of a kind of statement. The statement inside EXPLAIN, PROFILE or ADVISE must meet its own rule
+     * too.
+     */
     public static AccessRule of(StatementKind kind) {
         return switch (kind) {
             case SELECT, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE -> READ;
@@ -137,7 +143,7 @@ public final class AccessRules {
         List.of(names).forEach(name -> SYSTEM.put(name, rule));
     }
 
-    /** The remote query of a small peer may read these too. */
+    /** Adds system collections that the remote query of a small peer may read too. */
     private static void sharedSystem(AccessRule rule, String... names) {
         system(rule, names);
         FOR_SMALL_PEERS.addAll(List.of(names));
@@ -152,12 +158,12 @@ public final class AccessRules {
         return rule;
     }
 
-    /** To read a {@code system:} collection, by its name or an alias, without the namespace. */
+    /** Returns the rule for reading a {@code system:} collection, given its name or an alias without the namespace. */
     public static AccessRule ofSystemCollection(String name) {
         return SYSTEM.getOrDefault(SystemRows.canonicalName(name), READ_ALL);
     }
 
-    /** To name a stored collection in a statement. */
+    /** Returns the rule for naming a stored collection in a statement. */
     public static AccessRule ofCollection(String name) {
         return STORED.getOrDefault(name, READ);
     }
@@ -170,12 +176,12 @@ public final class AccessRules {
         return Collections.unmodifiableSortedMap(SYSTEM);
     }
 
-    /** The stored collections that have a rule of their own. */
+    /** Returns the stored collections that have a rule of their own. */
     public static Map<String, AccessRule> collections() {
         return STORED;
     }
 
-    /** Sorted. */
+    /** Returns the system collections that a small peer may read, sorted by name. */
     static List<String> systemCollectionsOfSmallPeers() {
         return List.copyOf(FOR_SMALL_PEERS);
     }

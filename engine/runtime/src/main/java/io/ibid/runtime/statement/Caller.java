@@ -1,18 +1,18 @@
 package io.ibid.runtime.statement;
 
-/** On whose behalf a statement runs. */
+/** The party on whose behalf a statement runs. */
 public enum Caller {
     /** This process. */
     SDK("SDK"),
-    /** A client of HTTP with a key of the role {@code admin}: everything that this process may. */
+    /** An HTTP client with a key of the role {@code admin}. It has all rights of this process. */
     HTTP_ADMIN("http_api"),
-    /** One with a key of the role {@code write}: reads and writes documents. */
+    /** An HTTP client with a key of the role {@code write}. It reads and writes documents. */
     HTTP_READWRITE("http_api"),
-    /** One with a key of the role {@code read}: reads documents. */
+    /** An HTTP client with a key of the role {@code read}. It reads documents. */
     HTTP_READONLY("http_api"),
-    /** The remote query of a server, or of a peer that this device trusts like one: reads everything. */
+    /** The remote query of a server, or of a peer that this device trusts like a server. It may read everything. */
     SERVER("remote_query"),
-    /** The remote query of any other peer: reads what {@link SmallPeerAccess} allows. */
+    /** The remote query of any other peer. {@link SmallPeerAccess} limits its reads. */
     SMALL_PEER("remote_query");
 
     private final String requestType;
@@ -21,7 +21,7 @@ public enum Caller {
         this.requestType = requestType;
     }
 
-    /** How {@code system:active_requests} calls it. */
+    /** Returns the name of this caller in {@code system:active_requests}. */
     public String requestType() {
         return requestType;
     }

@@ -3,7 +3,8 @@ package io.ibid.runtime.statement;
 import io.ibid.core.memory.MemoryAccount;
 
 /**
- * The memory of one statement of a server's client. The client's share decides, and the database's accounts only count.
+ * The memory of one statement of a server's client. The client's share limits it, and the database's accounts only
+ * count it.
  */
 final class ClientMemory implements MemoryPool {
     private static final String REMEDY = "narrow the WHERE clause or add a LIMIT";
@@ -14,7 +15,7 @@ final class ClientMemory implements MemoryPool {
     private final MemoryAccount results;
     private final long configuredBytes;
 
-    /** Working memory and results together. */
+    /** The sum of the working memory and the results. */
     private long totalBytes;
 
     /** @param configuredBytes {@code dql_total_memory_mb}, which further limits the working memory unless it is 0 */

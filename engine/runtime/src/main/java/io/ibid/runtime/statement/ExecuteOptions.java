@@ -5,14 +5,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one statement is run.
+ * The options of one statement.
  *
- * @param strict how fields without a declaration are typed; null: as the parameters say
- * @param timeoutMs after which it fails; 0: as {@code dql_request_timeout_seconds} says
- * @param cancelled asked now and then; true ends the statement with {@code query/execution}
- * @param caller on whose behalf
+ * @param strict whether strict mode types the fields without a declaration; null follows the system parameters
+ * @param timeoutMs the time after which the statement fails; 0 follows {@code dql_request_timeout_seconds}
+ * @param cancelled is polled while the statement runs, and true ends it with {@code query/execution}
+ * @param caller the party on whose behalf the statement runs
  * @param permissions the statement sees only the documents that they let it read, and fails on a write that they forbid
- * @param share what the statement may take of the resources that it shares with other clients
+ * @param share the statement's share of the resources that other clients use too
  */
 public record ExecuteOptions(
         @Nullable Boolean strict,
@@ -22,18 +22,18 @@ public record ExecuteOptions(
         Permissions permissions,
         ResourceShare share) {
 
-    /** All as the parameters say. */
+    /** Follows the system parameters in everything. */
     public static final ExecuteOptions STANDARD = new ExecuteOptions(null, 0, () -> false, Caller.SDK);
 
-    /** Strict mode off whatever the parameters say. */
+    /** Turns strict mode off, whatever the system parameters are. */
     public static final ExecuteOptions FLEXIBLE = new ExecuteOptions(false, 0, () -> false, Caller.SDK);
 
-    /** With all permissions. */
+    /** Creates options with all permissions. */
     public ExecuteOptions(@Nullable Boolean strict, long timeoutMs, BooleanSupplier cancelled, Caller caller) {
         this(strict, timeoutMs, cancelled, caller, Permissions.ALL, ResourceShare.ALL);
     }
 
-    /** Without a way to cancel. */
+    /** Creates options that cannot be cancelled. */
     public ExecuteOptions(boolean strict, long timeoutMs) {
         this(strict, timeoutMs, () -> false, Caller.SDK);
     }

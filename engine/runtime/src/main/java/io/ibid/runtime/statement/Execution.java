@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that was run. The rows of a SELECT stream from the snapshot it ran at and hold it until closed; a
- * mutation is durable and published when its execution exists. Confined to one caller.
+ * The outcome of a statement. The rows of a SELECT stream from its snapshot, which stays open until the execution is
+ * closed. A mutation is durable and published before its execution exists. Confined to one caller.
  */
 public final class Execution implements AutoCloseable {
     private final Result result;
@@ -21,8 +21,8 @@ public final class Execution implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param request what this is the outcome of; null when nobody keeps account of it
-     * @param release gives back what the rows need; called once
+     * @param request the statement's entry in {@code system:active_requests}, or null if it has none
+     * @param release frees the resources that the rows need. It runs once
      */
     Execution(Result result, long commitId, @Nullable Request request, Runnable release) {
         this.request = request;
@@ -31,7 +31,7 @@ public final class Execution implements AutoCloseable {
         this.commitId = commitId;
     }
 
-    /** Of what nobody keeps account of, and what holds nothing. */
+    /** Wraps a result that holds no resources, and has no entry in {@code system:active_requests}. */
     public Execution(Result result, long commitId) {
         this(result, commitId, null, () -> {});
     }
@@ -40,7 +40,7 @@ public final class Execution implements AutoCloseable {
         return result.kind();
     }
 
-    /** The next row, or null after the last one. */
+    /** Returns the next row, or null after the last one. */
     public @Nullable ResultRow next() {
         if (request == null) {
             return result.next();
@@ -59,7 +59,7 @@ public final class Execution implements AutoCloseable {
         }
     }
 
-    /** The rows that are left. */
+    /** Returns the remaining rows. */
     public List<ResultRow> rest() {
         if (request == null) {
             return result.rest();
@@ -75,22 +75,25 @@ public final class Execution implements AutoCloseable {
         }
     }
 
-    /** The ids that a mutation wrote. */
+    /** Returns the ids that a mutation wrote. */
     public List<Value> mutatedIds() {
         return result.mutatedIds();
     }
 
-    /** Of a mutation: its commit, or the newest one when it changed nothing. Of a read: the commit it saw. */
+    /**
+     * Returns the commit that a read has seen or a mutation has made. For a mutation without effect, it is the newest
+     * commit.
+     */
     public long commitId() {
         return commitId;
     }
 
-    /** At most ten; complete after the last row. */
+    /** Returns at most ten warnings. The list is complete after the last row. */
     public List<Warning> warnings() {
         return result.warnings();
     }
 
-    /** How many there were; complete after the last row. */
+    /** Returns the number of all warnings, which is final after the last row. */
     public long warningsTotal() {
         return result.warningsTotal();
     }

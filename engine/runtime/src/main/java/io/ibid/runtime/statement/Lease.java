@@ -6,15 +6,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * The time for which one transaction has the write lock: as long as a statement of it runs, and between two statements
- * until {@code transaction_idle_timeout_seconds} are over. Then another thread takes the lock away, and the callback
- * hears of it when it next executes something, or at its end. Any thread.
+ * The time for which a transaction may hold the write lock. The lease never expires while a statement of the
+ * transaction runs. Between two statements it expires after {@code transaction_idle_timeout_seconds}. Another thread
+ * then releases the lock, and the callback gets the error at its next statement or at its end. Any thread.
  */
 public final class Lease {
     private static final int EXPIRED = -1;
     private static final int OVER = -2;
 
-    /** How many statements run, or one of the above. Waiting for the lock counts as one, until {@link #start}. */
+    /**
+     * The number of running statements, or one of the two constants. The wait for the lock counts as a statement, until
+     * {@link #start}.
+     */
     private final AtomicInteger running = new AtomicInteger(1);
 
     private final LongSupplier nanoTime;
@@ -24,12 +27,12 @@ public final class Lease {
         this.nanoTime = nanoTime;
     }
 
-    /** The callback is about to be called: its idle time counts from now. */
+    /** Starts counting the idle time, just before the callback is called. */
     public void start() {
         end();
     }
 
-    /** A statement begins. */
+    /** Records the start of a statement. */
     void begin() {
         int now = running.updateAndGet(count -> count >= 0 ? count + 1 : count);
         if (now == OVER) {
@@ -40,27 +43,30 @@ public final class Lease {
         }
     }
 
-    /** Throws when the lock was taken away. */
+    /** Throws if the lease has expired. */
     void requireAlive() {
         if (running.get() == EXPIRED) {
             throw expired();
         }
     }
 
-    /** A statement has ended, the reading of its rows included. */
+    /** Records that a statement has ended, and that its rows have been read. */
     void end() {
         idleSinceNs = nanoTime.getAsLong();
         running.updateAndGet(count -> count > 0 ? count - 1 : count);
     }
 
-    /** The callback has returned: the lock stays with its thread from now on. Idempotent. */
+    /** Records that the callback has returned, after which the lease cannot expire. Idempotent. */
     public void finish() {
         if (running.getAndUpdate(count -> count == EXPIRED ? EXPIRED : OVER) == EXPIRED) {
             throw expired();
         }
     }
 
-    /** Ends the lease if nothing has run for so long; true when it did, and the lock is the caller's to release. */
+    /**
+     * Ends the lease if no statement has run for the given time. Returns true in that case, and the caller must release
+     * the lock.
+     */
     public boolean expire(long idleMs) {
         return running.get() == 0
                 && nanoTime.getAsLong() - idleSinceNs >= idleMs * 1_000_000

@@ -8,7 +8,10 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a statement in a transaction; the statement runs until they have been read to the end or are closed. */
+/**
+ * The rows of a statement in a transaction. The statement counts as running until they have been read to the end, or
+ * are closed.
+ */
 final class LeasedResult implements Result {
     private final Result rows;
     private final Lease lease;

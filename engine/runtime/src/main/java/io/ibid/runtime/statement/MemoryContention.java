@@ -11,7 +11,7 @@ public final class MemoryContention extends IbidException {
         super(ErrorCode.QUERY_EVALUATION, message);
     }
 
-    /** Whether a statement failed for this reason. */
+    /** Returns whether a statement failed for this reason. */
     public static boolean caused(Throwable failure) {
         return failure instanceof MemoryContention || failure.getCause() instanceof MemoryContention;
     }

@@ -1,11 +1,11 @@
 package io.ibid.runtime.statement;
 
-/** Where a statement gets its memory. A reservation that fails throws an error that names the limit. */
+/** The source of a statement's memory. A reservation that fails throws an error that names the limit. */
 interface MemoryPool {
     /**
-     * Reserves working memory, for sorts and the like.
+     * Reserves working memory, such as that of a sort.
      *
-     * @param heldBytes what the statement has reserved so far
+     * @param heldBytes the bytes that the statement has reserved so far
      */
     void reserve(long bytes, long heldBytes);
 
@@ -13,7 +13,7 @@ interface MemoryPool {
 
     long availableBytes();
 
-    /** @param heldBytes what the result has reserved so far */
+    /** @param heldBytes the bytes that the result has reserved so far */
     void reserveResult(long bytes, long heldBytes);
 
     void releaseResult(long bytes);

@@ -3,48 +3,47 @@ package io.ibid.runtime.statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the processors, the write lock and the memory that one client's statements get. A server's admission
- * control implements it.
+ * The share of the processors, the write lock and the memory that the statements of one client get. A server's
+ * admission control implements it.
  */
 public interface ResourceShare {
-    /** For a caller that shares the process with nobody. */
+    /** The share of a caller that has the process to itself. */
     ResourceShare ALL = new ResourceShare() {};
 
-    /** The turn of a read that begins now. */
+    /** Returns the time slice of a read that begins now. */
     default Turn beginRead() {
         return Turn.FREE;
     }
 
-    /** The turn of a write, which queues for the write lock once the turn lets it proceed. */
+    /** Returns the time slice of a write. The write queues for the write lock once that slice lets it proceed. */
     default Turn beginWrite() {
         return Turn.FREE;
     }
 
     /**
-     * A single mutation has done its work, and now only waits until it is durable. Called by the holder of the write
-     * lock.
+     * Records that a single mutation has done its work, and only waits for its fsync. The holder of the write lock
+     * calls it.
      */
     default void onAwaitingDurability() {}
 
-    /** Null if the statements draw directly on the budget of the process. */
+    /** Returns the client's memory, or null if its statements draw directly on the budget of the process. */
     default @Nullable Memory memory() {
         return null;
     }
 
-    /** Whether the client may set {@code dql_total_memory_mb} above the budget that all databases share. */
+    /** Returns whether the client may set {@code dql_total_memory_mb} above the budget that all databases share. */
     default boolean mayRaiseMemory() {
         return true;
     }
 
-    /** Lets one statement or transaction run. Used by one thread at a time. */
+    /** The time slice of one statement or transaction. One thread at a time may use it. */
     interface Turn extends AutoCloseable {
         Turn FREE = () -> true;
 
         /**
-         * Asked before the work and every few rows. Blocks briefly and returns false while others have their turn, so
-         * that the caller can check its deadline and ask again.
-         *
-         * @throws WriteLockTimeout if the statement must give up the write lock
+         * Returns whether the statement may run now. The statement asks before its work, and after every few rows.
+         * While other statements run, this method blocks briefly and returns false, so that the caller can check its
+         * deadline and ask again. It throws {@code WriteLockTimeout} if the statement must give up the write lock.
          */
         boolean tryProceed();
 
@@ -57,10 +56,10 @@ public interface ResourceShare {
 
     /** The memory of the client's running statements and their results. Any thread. */
     interface Memory {
-        /** The most that the client gets while nobody else needs any. */
+        /** Returns the most memory that the client gets while no other client needs any. */
         long limitBytes();
 
-        /** How much {@link #tryReserve} would grant now. */
+        /** Returns how much {@link #tryReserve} would grant now. */
         long availableBytes();
 
         boolean tryReserve(long bytes);

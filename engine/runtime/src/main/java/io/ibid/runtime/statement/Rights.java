@@ -9,20 +9,21 @@ import io.ibid.runtime.logging.LogLine;
 import java.util.function.Supplier;
 
 /**
- * Applies the {@link AccessRules} to statements, and refuses those that this kind of database does not serve.
+ * Applies the {@link AccessRules} to statements, and rejects the statements that this kind of database does not
+ * support.
  *
  * @param server whether this database is a server's
- * @param inMemory whether it is gone when it is closed
+ * @param inMemory whether the database is gone once it is closed
  */
 public record Rights(boolean server, boolean inMemory) {
     private static final String DATA_SYNC_INFO = "data_sync_info";
     private static final String SYSTEM_INFO = "system_info";
 
     /**
-     * Returns the statement as this caller may run it.
+     * Returns the statement, restricted to the documents that the caller may see.
      *
-     * @throws IbidException {@code query/unsupported} or {@code query/permission-denied}, saying who may, or what to
-     *     use instead
+     * @throws IbidException {@code query/unsupported} or {@code query/permission-denied}. The message names the
+     *     required role, or an alternative
      */
     Statement authorize(Statement statement, ExecuteOptions how) {
         Permissions permissions = how.permissions();
@@ -55,7 +56,10 @@ public record Rights(boolean server, boolean inMemory) {
         }
     }
 
-    /** What a PROFILE, EXPLAIN or ADVISE carries needs the same rights as alone. */
+    /**
+     * Returns the kind that decides the rights. The statement inside PROFILE, EXPLAIN or ADVISE needs the same rights
+     * as alone.
+     */
     private static StatementKind decisiveKind(Statement statement) {
         return AccessRules.of(statement.kind()) == AccessRule.READ ? statement.innerKind() : statement.kind();
     }

@@ -12,8 +12,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * What the remote query of a small peer may read on this device: the collections that sync would send to it, and the
- * state of sync. Logs and the history of statements are left out, because they can quote any document.
+ * Limits the remote query of a small peer to the collections that sync would send to that peer, and to the state of
+ * sync. Logs and the history of statements are left out, because they can quote any document.
  */
 record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
     private static final List<String> SYSTEM_NAMES = AccessRules.systemCollectionsOfSmallPeers();

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Time, memory and cancellation of one statement. */
+/** Enforces the time limit, the memory limit and the cancellation of one statement. */
 public final class StatementLimits implements Limits {
     /** Reading the clock costs more than testing most rows, so it is read once per this many checks. */
     private static final int CHECKS_PER_CLOCK = 64;
@@ -30,11 +30,11 @@ public final class StatementLimits implements Limits {
     private int checks;
 
     /**
-     * @param timeoutMs 0: none
-     * @param memoryBytesMax what the statement may have
-     * @param pool what all statements have together
-     * @param origin where the statement comes from, for the few that ask
-     * @param request told of time that passes; null: nobody is
+     * @param timeoutMs 0 for no limit
+     * @param memoryBytesMax the limit of this statement
+     * @param pool the memory that all statements share
+     * @param origin describes the request, for the few functions that report it
+     * @param request the statement's entry in {@code system:active_requests}, or null if it has none
      */
     StatementLimits(
             Clock clock,
@@ -62,7 +62,7 @@ public final class StatementLimits implements Limits {
         }
     }
 
-    /** From now on the statement runs only while the turn lets it. Returns the turn, which the caller closes. */
+    /** Makes the statement run only while the time slice lets it. Returns that slice, which the caller closes. */
     public ResourceShare.Turn follow(ResourceShare.Turn next) {
         turn = next;
         return next;

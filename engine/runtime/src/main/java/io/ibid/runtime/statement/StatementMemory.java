@@ -25,7 +25,7 @@ public final class StatementMemory implements MemoryPool {
     private final LongSupplier configuredBytes;
     private final @Nullable String heapOption;
 
-    /** @param configuredBytes {@code dql_total_memory_mb}, asked at each reservation */
+    /** @param configuredBytes returns {@code dql_total_memory_mb} in bytes. Each reservation reads it */
     public StatementMemory(MemoryAccounts accounts, LongSupplier configuredBytes, @Nullable String heapOption) {
         this.heapOption = heapOption;
         this.work = accounts.of(MemoryUse.STATEMENTS);
@@ -34,8 +34,8 @@ public final class StatementMemory implements MemoryPool {
     }
 
     /**
-     * What one statement with this share draws on. A database whose setting exceeds the heap's share has a budget of
-     * its own.
+     * Returns the pool of one statement with the given share. A database whose setting exceeds the heap's share has a
+     * budget of its own.
      */
     MemoryPool within(ResourceShare share) {
         ResourceShare.Memory client = share.memory();
@@ -90,7 +90,7 @@ public final class StatementMemory implements MemoryPool {
         results.release(bytes);
     }
 
-    /** What the running statements hold now, without their results. */
+    /** Returns the memory that the running statements hold, without their results. */
     public long usedBytes() {
         return work.usedBytes();
     }

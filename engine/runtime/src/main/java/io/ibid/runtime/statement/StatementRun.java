@@ -47,7 +47,7 @@ public final class StatementRun {
         return how;
     }
 
-    /** The time limit counts from the first call. */
+    /** Returns the limits of this run. The time limit counts from the first call. */
     public StatementLimits limits() {
         if (limits == null) {
             limits = runner.limits(how, request);
@@ -93,18 +93,18 @@ public final class StatementRun {
         return snapshot.source(runner.database().settings().reading());
     }
 
-    /** Holder of the write lock. */
+    /** Runs the statement in a transaction. The caller holds the write lock. */
     public Result runIn(Transaction transaction) {
         transaction.setAuthor(how.permissions());
         return statement.execute(transaction, arguments, limits());
     }
 
-    /** SHOW and ALTER SYSTEM. */
+    /** Runs SHOW or ALTER SYSTEM. */
     public Result configure(Settings settings) {
         return statement.execute(settings, arguments, limits());
     }
 
-    /** EXECUTE FUNCTION. */
+    /** Runs EXECUTE FUNCTION. */
     public Result call(Procedures procedures) {
         return statement.execute(procedures, arguments, limits());
     }

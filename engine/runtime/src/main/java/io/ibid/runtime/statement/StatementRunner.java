@@ -15,8 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits, so browsers
- * use it too. Any thread.
+ * Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits. Any thread.
  */
 public final class StatementRunner {
 
@@ -69,7 +68,7 @@ public final class StatementRunner {
         }
     }
 
-    /** A run for an observer, which the history of requests leaves out. */
+    /** Begins a run of a prepared statement, as an observer needs it. The history of requests leaves it out. */
     public StatementRun rerun(Statement prepared, Value.Struct arguments, ExecuteOptions how) {
         return new StatementRun(this, prepared, arguments, how, null);
     }
@@ -83,12 +82,12 @@ public final class StatementRunner {
         return new SmallPeerAccess(scopes).restrict(authorized);
     }
 
-    /** What the running statements have taken together, bytes. */
+    /** Returns the memory that all running statements hold. */
     public long memoryBytes() {
         return memory.usedBytes();
     }
 
-    /** @param request told of time that passes; null: nobody is */
+    /** @param request the statement's entry in {@code system:active_requests}, or null if it has none */
     StatementLimits limits(ExecuteOptions how, @Nullable Request request) {
         ParameterValues values = database.parameters().current();
         long timeoutMs = how.timeoutMs() > 0

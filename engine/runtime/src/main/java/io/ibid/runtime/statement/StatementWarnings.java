@@ -20,7 +20,7 @@ public final class StatementWarnings {
     /** The excerpts of the known statements, each with the hash of the whole statement, which may be megabytes long. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    /** What a run of the statement warned about. */
+    /** Logs the warnings of one run, unless the statement is already known. */
     public void log(String text, List<Warning> warnings) {
         if (warnings.isEmpty()) {
             return;

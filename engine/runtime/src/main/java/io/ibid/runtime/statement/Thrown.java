@@ -1,13 +1,13 @@
 package io.ibid.runtime.statement;
 
 /**
- * Passes on what a callback threw, whatever it is. Lambdas declare no exceptions, but other languages on the JVM and
- * generic code throw checked ones through them all the same.
+ * Rethrows any exception of a callback. Lambdas declare no checked exceptions, but other JVM languages and generic code
+ * throw them nevertheless.
  */
 public final class Thrown {
     private Thrown() {}
 
-    /** Throws it as it is. */
+    /** Throws the exception unchanged. The return type lets the caller write {@code throw}. */
     public static RuntimeException again(Throwable thrown) {
         return Thrown.<RuntimeException>undeclared(thrown);
     }

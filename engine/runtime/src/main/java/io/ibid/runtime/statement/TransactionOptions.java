@@ -3,18 +3,18 @@ package io.ibid.runtime.statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one transaction is run.
+ * The options of one transaction.
  *
- * @param readOnly it reads one snapshot, beside all others, and its mutations are refused with
+ * @param readOnly whether it reads one snapshot, concurrently with all others. Its mutations then fail with
  *     {@code store/transaction-read-only}
- * @param hint how the log calls it when it takes long
+ * @param hint its name in the log, which reports long transactions
  */
 public record TransactionOptions(boolean readOnly, @Nullable String hint) {
 
-    /** It may write, and has no name. */
+    /** A read-write transaction without a name. */
     public static final TransactionOptions STANDARD = new TransactionOptions(false, null);
 
-    /** How the log calls it. */
+    /** Returns the subject of a log line about the transaction. */
     public String who() {
         return hint == null ? "A transaction" : "The transaction \"" + hint + "\"";
     }

@@ -9,12 +9,12 @@ import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the callback of a transaction executes its statements with. Its statements see each other's writes; nobody else
- * sees any before the commit. Confined to the callback's thread and to the time of the callback.
+ * Executes the statements of one transaction. They see each other's writes, which no other reader sees before the
+ * commit. One thread at a time may use the scope, and only while the transaction is open.
  */
 public final class TransactionScope {
 
-    /** A callback that returns this undoes what it did. */
+    /** The value that a callback returns to roll its transaction back. */
     public static final Object ROLLBACK = new Object();
 
     private final StatementRunner runner;
@@ -38,7 +38,7 @@ public final class TransactionScope {
                 runner, snapshot, null, new Lease(runner.database().clock()::nanoTime));
     }
 
-    /** The rejection of a write that would wait for the transaction whose callback has made it. */
+    /** Returns the error for a write that would wait for the transaction whose callback has made it. */
     public static IbidException nestedWrite() {
         return new IbidException(
                 ErrorCode.QUERY_EXECUTION,
@@ -46,27 +46,27 @@ public final class TransactionScope {
                         + " Use `transaction.execute` instead, or finish the transaction first");
     }
 
-    /** Whether its mutations are refused. */
+    /** Returns whether the transaction rejects mutations. */
     public boolean isReadOnly() {
         return writing == null;
     }
 
     /**
-     * For a callback that waits for its next statement.
+     * Checks the lease, for a callback that waits for its next statement.
      *
-     * @throws IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
+     * @throws IbidException {@code store/transaction-timeout} if the transaction has been idle for too long
      */
     public void requireInTime() {
         lease.requireAlive();
     }
 
     /**
-     * Runs one statement; the caller closes the result. A statement that fails leaves the transaction as it was before
-     * it.
+     * Runs one statement, whose result the caller closes. A statement that fails leaves the transaction as it was
+     * before.
      *
-     * @throws IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
-     *     before, {@code store/transaction-read-only} for a mutation when it only reads, {@code query/unsupported} for
-     *     indexes and settings, and whatever is wrong with the statement
+     * @throws IbidException {@code store/transaction-timeout} if the transaction has been idle for too long,
+     *     {@code store/transaction-read-only} for a mutation in a read-only transaction, {@code query/unsupported} for
+     *     indexes and settings, or the statement's own error
      */
     public Result execute(String statement, Value.Struct arguments, ExecuteOptions options) {
         StatementRun run = runner.begin(statement, arguments, options);

@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which local commits the remote peers have stored. Any thread. */
+/** Reports which local commits the remote peers have stored. Any thread. */
 public final class Acknowledgements {
     private final SyncStatus status;
     private final SystemCollection remotePeers;
@@ -24,7 +24,8 @@ public final class Acknowledgements {
     }
 
     /**
-     * Whether the remote peer has the commit. A server's synced commit passes the commits of other users without them.
+     * Returns whether a remote peer has a commit. A server's acknowledged commit id also passes the commits of other
+     * users that it has not received, so for a server the commit must be delivered too.
      *
      * @param peerKey null for any server
      */

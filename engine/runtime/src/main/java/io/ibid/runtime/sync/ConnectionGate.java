@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the application about each connection before it is used, in both directions. Stops reading from the link until
- * there is an answer, and then hands on the frames that had arrived or closes the link. Sessions know nothing of it.
- * Loop, but for {@link #ask}.
+ * Lets the application approve each incoming or outgoing connection before it is used. The gate stops reading from the
+ * link until the application has decided. It then passes the frames that have arrived to the session, or closes the
+ * link. Sessions are unaware of the gate. Loop only, except for {@link #ask}.
  */
 public final class ConnectionGate implements Links {
     private static final Logger log = Logs.of(ConnectionGate.class);
@@ -38,7 +38,7 @@ public final class ConnectionGate implements Links {
         this.loop = loop;
     }
 
-    /** Any thread. Asks about connections from now on; null: allows all. */
+    /** Sets the handler that approves future connections. Null allows all. Any thread. */
     public void ask(@Nullable ConnectionQuestion question) {
         this.question = question;
     }
@@ -58,19 +58,22 @@ public final class ConnectionGate implements Links {
         });
     }
 
-    /** A link that is new, and what is to handle it once it is allowed. */
+    /**
+     * Returns the handler of a new link. The session that {@code handler} creates gets its frames once the link is
+     * approved.
+     */
     public Link.Handler admit(Link link, Function<Link, Link.Handler> handler) {
         Link.Handler session = handler.apply(link);
         ConnectionQuestion asked = question;
         return asked == null ? session : new Held(link, session, asked);
     }
 
-    /** What the first frame of a remote peer says of it. */
+    /** The identity that a remote peer gives in its first frame. */
     private record Hello(String peerKey, String metadata) {
 
         /**
-         * Null when the frame is no HELLO, or the link rejects its credential: the application is asked about
-         * authenticated peers only.
+         * Returns null if the frame is no HELLO, or if the link rejects its credential. The application is asked only
+         * about authenticated peers.
          */
         static @Nullable Hello of(byte[] frame, Link link) {
             try {
@@ -90,7 +93,7 @@ public final class ConnectionGate implements Links {
         }
     }
 
-    /** A link that waits for the answer. */
+    /** A link that waits for the application's decision. */
     private final class Held implements Link.Handler {
         private final Link link;
         private final Link.Handler session;

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What others are told about this device, and what it knows of them. Any thread; has no effect once the database is
- * closed.
+ * Announces this device to the mesh, and reports the other peers. Any thread may call it. It has no effect once the
+ * database is closed.
  */
 public final class Mesh {
     private final Database database;
@@ -23,42 +23,42 @@ public final class Mesh {
         this.loop = loop;
     }
 
-    /** Tells the peers that can be reached about this device, from now on. */
+    /** Sets the description that other peers receive. */
     public void introduce(PeerDescription self) {
         description = self;
         loop.execute(() -> database.presence().introduce(self));
     }
 
     /**
-     * Tells servers about this device, or no longer. They are told by default once it is introduced.
+     * Turns this device's reports to servers on or off. They are on by default once the device is introduced.
      *
-     * @param metadata the application's own part; a JSON object
+     * @param metadata the application's part of the report, a JSON object
      */
     public void tellServers(boolean enabled, String metadata) {
         loop.execute(() -> database.smallPeerInfo().configure(enabled, metadata));
     }
 
-    /** What others are told about this device; null until it is introduced. */
+    /** Returns the description that other peers receive, or null until the device is introduced. */
     public @Nullable PeerDescription description() {
         return description;
     }
 
-    /** The document of {@code GET /api/v5/mesh}, which is computed by this call. */
+    /** Computes the response of {@code GET /api/v5/mesh}. */
     public Value.Struct document(boolean isServer) {
         return MeshDocument.of(database, isServer, description);
     }
 
-    /** The devices of {@link #document}. */
+    /** Returns the devices of {@link #document}. */
     public List<KnownDevice> devices() {
         return MeshDocument.devices(database);
     }
 
-    /** Whether each configured address is reached; empty while sync is stopped. */
+    /** Returns the state of each configured address. The list is empty while sync is stopped. */
     public List<AddressStatus> configuredAddresses() {
         return database.sync().status().addresses();
     }
 
-    /** Who can be reached now, over however many peers. */
+    /** Returns the peers that can be reached now, directly or through others. */
     public PresenceGraph graph() {
         return database.presence().graph();
     }

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The presence graph as JSON, for the SDK and for HTTP: fixed keys in a fixed order, no blanks, unknown things as null.
+ * Writes the presence graph as JSON, for the SDKs and for HTTP. The keys have a fixed order, there is no white space,
+ * and an unknown value is null.
  */
 public final class PresenceJson {
 
@@ -44,10 +45,10 @@ public final class PresenceJson {
     private PresenceJson() {}
 
     /**
-     * The remote peers of a mesh.
+     * Returns the remote peers of a mesh.
      *
-     * @param identityMetadata what the links have proved about their peers; the others are shown with their
-     *     attestations
+     * @param identityMetadata returns the metadata that a directly connected peer has proved. The other peers are shown
+     *     with their attestations
      */
     public static List<Peer> others(PresenceGraph mesh, Function<PeerKey, Value.Struct> identityMetadata, long nowMs) {
         return mesh.others().stream()
@@ -83,14 +84,14 @@ public final class PresenceJson {
                 + ",\"peerMetadata\":" + Json.write(metadata(self.metadata()))
                 + ",\"identityServiceMetadata\":" + Json.write(peer.identityMetadata())
                 + ",\"connections\":"
-                // Each begins with its id, so this sorts them by id.
+                // Each connection begins with its id, so this sorts them by id.
                 + array(peer.connections().stream()
                         .map(link -> connection(peer.key(), link))
                         .sorted())
                 + "}";
     }
 
-    /** The name in JSON of a link that the engine calls {@code tcp}, {@code websocket} and so on. */
+    /** Returns the JSON name of a transport that the engine calls {@code tcp}, {@code websocket} and so on. */
     public static String connectionType(String transport) {
         return switch (transport.toLowerCase(Locale.ROOT)) {
             case "bluetooth" -> "Bluetooth";
@@ -107,7 +108,10 @@ public final class PresenceJson {
                 + ",\"peer2\":" + text(ends.getLast()) + ",\"connectionType\":" + text(type) + "}";
     }
 
-    /** A remote peer may send any text as its metadata. */
+    /**
+     * Parses the metadata of a remote peer, which may be any string. Returns an empty object unless it is a JSON
+     * object.
+     */
     public static Value.Struct metadata(String json) {
         try {
             return !json.isEmpty() && Json.parse(json) instanceof Value.Struct object ? object : Value.Struct.EMPTY;

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * A registered interest: remote peers send what matches as long as it is open. Closing it keeps what has arrived. Any
- * thread.
+ * A registered subscription. Remote peers send the matching documents while it is open, and closing it keeps those that
+ * have arrived. Any thread.
  */
 public final class Subscription implements AutoCloseable {
     private static final Logger LOG = Logs.of(Subscription.class);

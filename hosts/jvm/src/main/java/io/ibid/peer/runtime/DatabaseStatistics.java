@@ -32,7 +32,7 @@ public record DatabaseStatistics(
         }
     }
 
-    /** The commits that the slowest connected peer has not acknowledged. */
+    /** Returns the number of commits that the slowest connected peer has not acknowledged. */
     public long lagCommits() {
         return Math.max(0, commitId - sync.slowestCommit());
     }

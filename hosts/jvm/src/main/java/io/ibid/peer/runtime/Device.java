@@ -11,13 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The machine that this process runs on, as other peers are told of it. */
+/** Describes the machine of this process to other peers. */
 public final class Device {
 
     private Device() {}
 
     /**
-     * What a peer of this process says of itself.
+     * Returns the description of a peer in this process.
      *
      * @param metadata a JSON object
      */
@@ -29,7 +29,7 @@ public final class Device {
         return Host.current().operatingSystem();
     }
 
-    /** The host's name, as the environment or the system tells it. */
+    /** Returns the machine's name, from the platform, the environment or the operating system. */
     public static String name() {
         String given = Host.current().deviceName();
         if (given != null) {
@@ -45,7 +45,7 @@ public final class Device {
     }
 
     /**
-     * The content of the file or, where there is none as on macOS, the output of {@code uname -n}.
+     * Returns the content of the file. Without that file, as on macOS, returns the output of {@code uname -n}.
      * {@code InetAddress.getLocalHost} would look the name up, which takes seconds without a network.
      */
     static String systemName(Path hostnameFile) {

@@ -7,8 +7,8 @@ import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 
 /**
- * Sets a database's {@link DiskQuota}, and measures what counts towards it: the store and the contents of attachments.
- * The journal, logs and scratch files do not count, because the database's users cannot delete them. Any thread but the
+ * Sets a database's {@link DiskQuota}, and measures the data that counts towards it: the store and the attachments. The
+ * journal, logs and scratch files do not count, because the database's users cannot delete them. Any thread but the
  * loop's.
  */
 public final class DiskQuotaControl {
@@ -38,19 +38,22 @@ public final class DiskQuotaControl {
         return quota.usedBytes();
     }
 
-    /** The folder also has partial downloads, and in a cluster it may lack what the object store has. */
+    /**
+     * Returns the larger of two measures. The folder also has partial downloads, but in a cluster it may lack blobs
+     * that the object store has.
+     */
     private long attachmentBytes() {
         return Math.max(
                 DiskUsage.of(directory.path().resolve("ditto_attachments")).bytes(),
                 attachments.totals().bytes());
     }
 
-    /** The last measurement, with an estimate for the writes since. */
+    /** Returns the last measurement, plus an estimate for the writes since. */
     public long usedBytes() {
         return quota.usedBytes();
     }
 
-    /** How many writes the quota has rejected. */
+    /** Returns the number of writes that the quota has rejected. */
     public long rejections() {
         return quota.rejections();
     }

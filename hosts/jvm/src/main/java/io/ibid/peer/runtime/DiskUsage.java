@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The regular files below a folder, and their size. */
 public record DiskUsage(long files, long bytes) {
-    /** Scans the folder. Files come and go meanwhile; a file that has gone or cannot be read counts nothing. */
+    /** Scans the folder. A file that disappears meanwhile, or cannot be read, counts as empty. */
     public static DiskUsage of(Path folder) {
         LongSummaryStatistics sizes = new LongSummaryStatistics();
         try {

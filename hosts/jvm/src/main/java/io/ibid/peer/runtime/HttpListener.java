@@ -11,18 +11,18 @@ import java.util.ServiceLoader;
 public interface HttpListener {
 
     /**
-     * Listens, and serves the database until the server is closed; the database stays open then.
+     * Opens the port, and serves the database until the returned server is closed. That does not close the database.
      *
-     * @throws IbidException {@code transport/listen-failed} when the port cannot be had,
-     *     {@code transport/identity-required} for an address that others can reach, {@code validation/invalid} for a
-     *     key that is too short
+     * @throws IbidException {@code transport/listen-failed} if the port cannot be opened,
+     *     {@code transport/identity-required} for an address that other machines can reach, {@code validation/invalid}
+     *     for a key that is too short
      */
     HttpServer start(OpenDatabase database, HttpOptions options);
 
     /**
-     * The one on the class path.
+     * Returns the implementation on the class path.
      *
-     * @throws IbidException {@code sdk/unsupported} when there is none
+     * @throws IbidException {@code sdk/unsupported} if there is none
      */
     static HttpListener find() {
         return ServiceLoader.load(HttpListener.class, HttpListener.class.getClassLoader())

@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where and for whom a database is served over HTTP.
+ * The address and the credentials with which a database is served over HTTP.
  *
- * @param host an address of this machine; only loopback without {@code tls}, unless it takes peers and they must
- *     authenticate
- * @param port 0 for any free one
- * @param apiKey what clients must show; null: the one that was generated at the first start, whose hash lies beside the
- *     data
+ * @param host an address of this machine. Without {@code tls} it must be loopback, unless the port accepts peers and
+ *     they must authenticate
+ * @param port 0 for any free port
+ * @param apiKey the key that clients must send. Null means the key that was generated at the first start, whose hash is
+ *     stored beside the data
  * @param takesPeers whether other peers may sync over WebSocket
- * @param developmentToken what devices must show to log in for sync; null: anything will do, since others do not reach
- *     this port
+ * @param developmentToken the token with which devices log in for sync. Null accepts any token, for a port that other
+ *     machines cannot reach
  * @param tls null for plain HTTP
  * @param staticContent the folder whose files are served; null for none
  */
@@ -29,17 +29,17 @@ public record HttpOptions(
     /** The PEM files of a certificate chain and of its private key. */
     public record TlsFiles(Path certificate, Path key) {}
 
-    /** Plain HTTP, and peers may sync. */
+    /** Creates options for plain HTTP, on which peers may sync. */
     public HttpOptions(String host, int port, @Nullable String apiKey, @Nullable String developmentToken) {
         this(host, port, apiKey, true, developmentToken, null, null);
     }
 
-    /** Any development token will do. */
+    /** Creates options that accept any development token. */
     public HttpOptions(String host, int port, @Nullable String apiKey) {
         this(host, port, apiKey, null);
     }
 
-    /** Without key and token. */
+    /** Leaves out the key and the token. */
     @Override
     public String toString() {
         return "HttpOptions[host=" + host + ", port=" + port + "]";

@@ -7,17 +7,17 @@ public interface HttpServer extends AutoCloseable {
 
     String host();
 
-    /** The port in use, also when any free one was asked for. */
+    /** Returns the port in use, also if the options asked for any free one. */
     int port();
 
     /**
-     * The key that this start has generated, to be shown once; null when the key was given or is known from an earlier
-     * start.
+     * Returns the key that this start has generated, which is shown once. Returns null if the key was configured, or
+     * comes from an earlier start.
      */
     @Nullable
     String generatedApiKey();
 
-    /** Lets running requests end for at most ten seconds. Idempotent. */
+    /** Closes the port, and waits at most ten seconds for the running requests. Idempotent. */
     @Override
     void close();
 }

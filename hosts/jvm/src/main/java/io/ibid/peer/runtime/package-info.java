@@ -1,11 +1,11 @@
 /**
- * Runs one database: threads, loop, clock, directory. It executes and decides nothing: back-off, group commit,
- * keepalive and credit are decided in {@code io.ibid.core}, which asks for effects through {@code Env}.
+ * The JVM as the host of one database. It supplies threads, a clock and a folder, and adds a blocking API. The rules
+ * are in {@code io.ibid.core} and {@code io.ibid.runtime}.
  *
- * <p>The entry point, {@link io.ibid.peer.runtime.OpenDatabase}, wires the subpackages together. {@code statement} runs
- * statements and transactions for their callers. {@code remote}, {@code sync} and {@code attachment} pass the SDK's
- * calls to the loop. {@code thread} has the loop and the thread pools, and {@code folder} the files beside the store.
- * The subpackages have no cycles.
+ * <p>The entry point, {@link io.ibid.peer.runtime.OpenDatabase}, runs an {@link io.ibid.runtime.Engine} and connects
+ * the subpackages. {@code statement} runs statements and transactions on their callers' threads. {@code remote},
+ * {@code sync} and {@code attachment} pass calls to the loop, and wait for them. {@code thread} has the loop and the
+ * thread pools, and {@code folder} has the files beside the store. The subpackages have no cycles.
  */
 @NullMarked
 package io.ibid.peer.runtime;

@@ -50,7 +50,7 @@ public final class CharsetStandIns {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** The constructors of {@code String} come here. */
+    /** Decodes bytes. The constructors of {@code String} call this method too. */
     public static CharBuffer decode(Charset charset, ByteBuffer in) {
         boolean isUtf8 = charset.equals(StandardCharsets.UTF_8);
         int maxSingle = maxSingleByte(charset);
@@ -75,7 +75,7 @@ public final class CharsetStandIns {
         return CharBuffer.wrap(text.toCharArray());
     }
 
-    /** Leaves unread the first byte that does not fit. */
+    /** Reads one UTF-8 sequence. The first byte that does not belong to it stays unread. */
     private static int readSequence(int lead, ByteBuffer in) {
         if (lead < 0xc2 || lead > 0xf4) {
             return REPLACEMENT;

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds each element from the one before, so the collection may change in between. It looks one element ahead, as a
- * skip list's does.
+ * An iterator that finds each element from its predecessor, so the collection may change between two steps. It looks
+ * one element ahead, as the iterator of a skip list does.
  */
 public final class SeekingIterator<E> implements Iterator<E> {
     private final Function<E, @Nullable E> successor;

@@ -14,8 +14,8 @@ public final class TextStandIns {
     private TextStandIns() {}
 
     /**
-     * TeaVM lacks the special cases, such as ß and the final sigma. The overloads with a locale come here too, as if it
-     * were the root.
+     * TeaVM lacks the special cases, such as ß and the final sigma. The overloads with a locale also call this method,
+     * and so use the root locale.
      */
     public static String toUpperCase(String text) {
         return isAscii(text) ? shift(text, 'a', 'A') : upperInJavaScript(text);
@@ -55,7 +55,7 @@ public final class TextStandIns {
         return new String(Character.toChars(codePoint));
     }
 
-    /** The characters of {@code new String(bytes, highByte, offset, count)}. */
+    /** Returns the characters of {@code new String(bytes, highByte, offset, count)}. */
     static char[] widen(byte[] bytes, int highByte, int offset, int count) {
         Objects.checkFromIndexSize(offset, count, bytes.length);
         char[] characters = new char[count];

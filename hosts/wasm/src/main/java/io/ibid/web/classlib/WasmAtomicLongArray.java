@@ -1,6 +1,6 @@
 package io.ibid.web.classlib;
 
-/** A plain array. */
+/** Replaces {@code AtomicLongArray} with a plain array. */
 public final class WasmAtomicLongArray {
     private final long[] values;
 

@@ -14,7 +14,7 @@ import org.teavm.model.instructions.InvokeInstruction;
 final class Instructions {
     private Instructions() {}
 
-    /** A copy, so that the caller may change the program. */
+    /** Returns a copy of the instructions, so that the caller may change the program. */
     static List<Instruction> of(@Nullable Program program) {
         List<Instruction> all = new ArrayList<>();
         if (program != null) {

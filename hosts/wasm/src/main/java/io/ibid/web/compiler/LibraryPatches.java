@@ -17,7 +17,7 @@ import org.teavm.model.emit.ValueEmitter;
 import org.teavm.model.instructions.ExitInstruction;
 import org.teavm.model.instructions.InvokeInstruction;
 
-/** The changes that a stand-in cannot express, because they touch what is private. */
+/** The patches that a stand-in cannot express, because they change private members. */
 final class LibraryPatches {
     private LibraryPatches() {}
 
@@ -41,7 +41,7 @@ final class LibraryPatches {
                 ProgramEmitter.create(method(type, "table"), hierarchy)
                         .constant(ZoneTable.write())
                         .returnValue();
-            // Their stand-ins need no providers.
+            // The stand-ins of these classes need no providers.
             case "org.slf4j.LoggerFactory", "java.time.zone.ZoneRulesProvider" ->
                 type.removeMethod(method(type, "<clinit>"));
             default -> {}

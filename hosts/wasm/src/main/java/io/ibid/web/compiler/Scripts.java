@@ -40,7 +40,7 @@ final class Scripts {
         return isStatic ? function : "Function.prototype.call.bind(" + function + ")";
     }
 
-    /** The JavaScript that registers the scripts which this module names. */
+    /** Returns the JavaScript that registers the scripts which the module names. */
     String usedBy(byte[] wasm) {
         String content = new String(wasm, StandardCharsets.ISO_8859_1);
         return functions.entrySet().stream()

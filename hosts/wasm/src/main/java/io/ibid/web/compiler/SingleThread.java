@@ -12,7 +12,7 @@ import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.model.instructions.MonitorEnterInstruction;
 import org.teavm.model.instructions.MonitorExitInstruction;
 
-/** Removes what serves only to share data between threads, of which Wasm has one. */
+/** Removes the code that only shares data between threads, because Wasm has one thread. */
 final class SingleThread {
     private static final MethodReference INTERN = new MethodReference(String.class, "intern", String.class);
 

@@ -33,8 +33,8 @@ public final class WasmCompiler {
     private WasmCompiler() {}
 
     /**
-     * Arguments: the main class and the output folder. Compiles from its own class path, unless that is the same as
-     * last time.
+     * Compiles the main class in the first argument into the folder in the second. It compiles from its own class path,
+     * and does nothing if that has not changed.
      */
     public static void main(String[] arguments) throws IOException {
         List<File> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -29,8 +29,8 @@ final class Catalog {
     }
 
     /**
-     * Returns the snapshot and the changes of the newer copy, or what remains of both. {@link #repair} must follow once
-     * they are applied.
+     * Returns the snapshot and the changes of the newer copy, or the intact frames of both. The caller must apply them,
+     * and then call {@link #repair}.
      */
     List<ByteReader> read(boolean wasUsed) throws IOException {
         List<ByteReader> ofA = a.read(path);
@@ -53,12 +53,12 @@ final class Catalog {
         return a.sequence() >= b.sequence() ? ofA : ofB;
     }
 
-    /** Whether {@link #read} found neither copy whole, so that any change may be missing. */
+    /** Returns whether {@link #read} found neither copy whole, so that any change may be missing. */
     boolean isDamaged() {
         return isDamaged;
     }
 
-    /** Makes what was read durable in both copies, or creates them. */
+    /** Makes the state that was read durable in both copies, or creates them. */
     void repair() throws IOException {
         if (!a.isWhole() && !b.isWhole()) {
             write(new byte[0]);
@@ -78,7 +78,10 @@ final class Catalog {
         return b.sequence() < a.sequence() ? b : a;
     }
 
-    /** If this throws, the changes may or may not be durable, and the next call must include them. */
+    /**
+     * Appends changes to both copies. If this throws, they may or may not be durable, and the next call must include
+     * them.
+     */
     void write(byte[] changes) throws IOException {
         CatalogCopy first = older();
         sequence++;

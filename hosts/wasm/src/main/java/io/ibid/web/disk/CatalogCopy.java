@@ -33,7 +33,10 @@ final class CatalogCopy {
     private int end;
     private int wantedCapacity;
 
-    /** That of the last frame. It is 0 if the file is unreadable, or in doubt after a failed write. */
+    /**
+     * The sequence number of the last frame. It is 0 if the file is unreadable, or if a failed write has left it in
+     * doubt.
+     */
     private long sequence;
 
     private boolean isTorn;
@@ -47,7 +50,7 @@ final class CatalogCopy {
         return sequence;
     }
 
-    /** Whether {@link #read} found a snapshot, and nothing but zeros behind the last intact frame. */
+    /** Returns whether {@link #read} found a snapshot, and only zeros after the last intact frame. */
     boolean isWhole() {
         return sequence > 0 && !isTorn;
     }
@@ -103,7 +106,8 @@ final class CatalogCopy {
         }
         int length = in.fixed32();
         int checksum = in.fixed32();
-        // No sequence number needs its upper bytes, which spares a search through damage most checksums.
+        // The upper bytes of a sequence number are zero. Testing them first saves most checksums during a search
+        // through damage.
         boolean isIntact = length >= Long.BYTES
                 && length <= in.remaining()
                 && new ByteReader(bytes, at + HEADER_BYTES, bytes.length).fixed64() >>> SEQUENCE_BITS == 0

@@ -21,12 +21,12 @@ final class CatalogNote {
         found.stream().filter(older -> !older.equals(hex)).forEach(older -> volume.delete(prefix + older));
     }
 
-    /** Empty if there is no note. */
+    /** Returns the note, or an empty array if there is none. */
     byte[] read() {
         return Hex.parse(hex);
     }
 
-    /** Takes effect with the volume's next commit. */
+    /** Replaces the note with the volume's next commit. */
     void replace(byte[] content) {
         volume.delete(prefix + hex);
         hex = Hex.format(content);

@@ -26,7 +26,7 @@ final class CatalogRemains {
         return bySequence.isEmpty() ? 0 : bySequence.lastKey();
     }
 
-    /** The newest snapshot, and the changes since. */
+    /** Returns the newest snapshot, and the changes since. */
     List<ByteReader> contents() {
         return new ArrayList<>(bySequence.tailMap(snapshotSequence, true).values());
     }

@@ -84,8 +84,8 @@ public final class DatabaseFolder implements AutoCloseable {
     }
 
     /**
-     * Lets the database salvage its store, and reject writes that would take the space that removals need. A full disk
-     * ends the grace of attachments.
+     * Lets the database salvage its store, and reject writes that would use the space that removals need. On a full
+     * disk, unreferenced attachments are deleted before their grace period ends.
      */
     public void watch(Database database) {
         keys.repair();
@@ -106,7 +106,7 @@ public final class DatabaseFolder implements AutoCloseable {
         });
     }
 
-    /** For a database that has met damage while it was opening. */
+    /** Salvages the store of a database that has met damage while it was opening. */
     public void salvage() {
         store.salvaging.salvage(0);
     }
@@ -155,12 +155,12 @@ public final class DatabaseFolder implements AutoCloseable {
         return new VolumeFolder(volume, VolumeBlobs.PREFIX).sizeBytes();
     }
 
-    /** What the contents take of the disk or the quota, with the reserve. */
+    /** Returns the bytes that the pages take of the disk or the quota, including the reserve. */
     public long usedBytes() {
         return Pages.offset(volume.pages.count());
     }
 
-    /** Idempotent. The database must be closed. */
+    /** Closes the folder. The database must be closed already. Idempotent. */
     @Override
     public void close() {
         if (isClosed) {

@@ -17,7 +17,10 @@ final class Failures {
         return new IOException("the disk is full: free some space or quota" + OR_EVICT);
     }
 
-    /** A database that is not open cannot evict. */
+    /**
+     * Returns the error for a failed opening. Its remedy is a deletion, because a database that is not open cannot
+     * evict.
+     */
     static IbidException atOpening(String path, IOException cause) {
         String message = String.valueOf(cause.getMessage()).replace(OR_EVICT, OR_DELETE);
         return new IbidException(

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What a volume needs before its store opens: the database's id, the data key and the device key. Each lies in a page
- * and in the catalog.
+ * The three values that a volume needs before its store opens: the database's id, the data key and the device key. Each
+ * has one copy in a page and one in the catalog.
  */
 final class FolderKeys {
     private static final Logger LOG = Logs.of(FolderKeys.class);
@@ -61,7 +61,7 @@ final class FolderKeys {
         }
     }
 
-    /** Passes if the id is lost. The store has it too. */
+    /** Throws if the volume holds another database. A lost id passes, because the store checks its own copy. */
     static void requireId(Volume volume, String databaseId) throws IOException {
         Copies copies = new Copies(volume, ID);
         String found = new String(copies.inCatalog.length > 0 ? copies.inCatalog : copies.inPage, UTF_8);
@@ -116,7 +116,7 @@ final class FolderKeys {
         }
     }
 
-    /** The first copy that the cipher opens. */
+    /** Returns the first copy of the device key that the cipher decrypts, or null. */
     private byte @Nullable [] storedDeviceKey(DataCipher candidate) {
         for (byte[] sealed : new byte[][] {deviceKeyCopies.inCatalog, deviceKeyCopies.inPage}) {
             if (open(candidate, sealed).length > 0) {
@@ -126,7 +126,7 @@ final class FolderKeys {
         return null;
     }
 
-    /** Empty if the cipher does not open it. */
+    /** Decrypts a device key. Returns an empty array if the cipher does not fit. */
     private static byte[] open(DataCipher cipher, byte[] sealed) {
         byte[] pair = sealed.length == 0 ? null : cipher.open(SmallFile.context(DEVICE_KEY), sealed);
         return pair == null ? new byte[0] : pair;

@@ -6,9 +6,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reveals pages and a catalog that are of different ages, as after a partial restore. Each is intact by itself, so the
- * store might take them for an older state. A page and a {@link CatalogNote} therefore count the commits that flush
- * pages anyway. The page is written first, and so is ahead by one at most.
+ * Detects pages and a catalog of different ages, as after a partial restore. Each is intact by itself, so the store
+ * might mistake the pair for an older state. Therefore a page and a {@link CatalogNote} both count the commits that
+ * flush pages. The page is written first, so it is ahead by at most one.
  */
 final class Generation {
     private static final String FILE = "generation";
@@ -18,7 +18,7 @@ final class Generation {
     private final CatalogNote note;
     private long committed;
 
-    /** Null until {@link #start}, and while the disk has no space for it. */
+    /** The file with the count. It is null until {@link #start}, and while the disk has no space for it. */
     private @Nullable Inode page;
 
     Generation(Volume volume) {
@@ -27,7 +27,7 @@ final class Generation {
         onCommit();
     }
 
-    /** Returns what is wrong, if anything. A volume of 0.3.0 has no count. */
+    /** Returns a description of the mismatch, or null if there is none. A volume of 0.3.0 has no count. */
     @Nullable
     String fault() throws IOException {
         if (volume.length(FILE) != BYTES) {

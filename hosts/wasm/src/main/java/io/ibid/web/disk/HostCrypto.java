@@ -9,12 +9,12 @@ import io.ibid.runtime.encryption.CipherProvider;
 public interface HostCrypto extends CipherProvider {
     byte[] newPrivateKey();
 
-    /** The uncompressed point, 65 bytes. */
+    /** Returns the uncompressed point, which has 65 bytes. */
     byte[] publicPoint(byte[] privateKey);
 
     /** @param isDer whether to return DER instead of two numbers of 32 bytes */
     byte[] sign(byte[] privateKey, byte[] message, boolean isDer);
 
-    /** Also false for a malformed point or signature. */
+    /** Returns whether the signature is valid. A malformed point or signature gives false. */
     boolean verify(byte[] compressedPoint, byte[] message, byte[] signature);
 }

@@ -14,10 +14,10 @@ public interface HostFile {
      */
     boolean resize(long length) throws IOException;
 
-    /** The range lies within the file. */
+    /** Reads a range, which must lie within the file. */
     void read(long position, byte[] into, int offset, int length) throws IOException;
 
-    /** The range lies within the file. */
+    /** Writes a range, which must lie within the file. */
     void write(long position, byte[] from, int offset, int length) throws IOException;
 
     void flush() throws IOException;

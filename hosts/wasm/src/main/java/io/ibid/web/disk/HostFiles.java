@@ -11,15 +11,15 @@ public interface HostFiles {
     /** @param name one of the three constants */
     HostFile file(String name);
 
-    /** Names the folder in errors. */
+    /** Returns the name of the folder, for error messages. */
     String path();
 
-    /** {@code opfs}, {@code files} or {@code memory}. */
+    /** Returns {@code opfs}, {@code files} or {@code memory}. */
     String kind();
 
     Residence residence();
 
-    /** Whether the folder is known to have held a database, whatever the files hold now. */
+    /** Returns whether the folder is known to have held a database, whatever the files hold now. */
     default boolean wasUsed() {
         return false;
     }

@@ -14,14 +14,14 @@ final class Inode {
     @Nullable
     String name;
 
-    /** Whether the catalog may list its pages. */
+    /** Whether the file has ever had a name, so that the catalog may list its pages. */
     boolean wasNamed;
 
     int openCount;
 
     /**
-     * A failed flush may have dropped the file's writes. Its next force reports that, and the one after it starts
-     * afresh.
+     * A failed flush may have dropped the file's writes. The file's next force reports that failure, and the force
+     * after it succeeds again.
      */
     enum FlushFailure {
         NONE,
@@ -32,10 +32,10 @@ final class Inode {
     FlushFailure failure = FlushFailure.NONE;
     long length;
 
-    /** What the catalog gets. Beyond it, the disk may still have the bytes of another file. */
+    /** The length that the catalog records. Beyond it, the disk may still have the bytes of another file. */
     long flushedLength;
 
-    /** After a failed write there may be more than the length needs. */
+    /** The number of pages. After a failed write there may be more than the length needs. */
     int pageCount;
 
     int[] pages = new int[1];
@@ -56,7 +56,7 @@ final class Inode {
         return false;
     }
 
-    /** How many of the pages from {@code index} to before {@code end} follow each other without a gap. */
+    /** Returns how many of the pages from {@code index} to before {@code end} are contiguous. */
     int runAt(int index, int end) {
         int run = 1;
         while (index + run < end && pages[index + run] == pages[index] + run) {

@@ -49,18 +49,21 @@ final class Pages {
         return count - free.size();
     }
 
-    /** Tries again if the file could not grow the last time. */
+    /** Returns whether the file can grow. It tries again if the last attempt has failed. */
     boolean canGrow() throws IOException {
         return !isFull || grow(GROWTH_PAGES);
     }
 
-    /** Grows the file until so many pages are free. Returns false if the disk is full. */
+    /** Grows the file until the given number of pages is free. Returns false if the disk is full. */
     boolean reserve(int pages) throws IOException {
         int missing = pages - free.size();
         return missing <= 0 || grow(missing + GROWTH_PAGES) || grow(missing);
     }
 
-    /** Replaces pages that were cut off by zeros. They are not free. Returns false if the disk is full. */
+    /**
+     * Appends zeros in place of pages that were cut off. These pages do not become free. Returns false if the disk is
+     * full.
+     */
     boolean extendTo(int pages) throws IOException {
         if (pages > count) {
             if (!file.resize(offset(pages))) {
@@ -86,7 +89,7 @@ final class Pages {
         return !isFull;
     }
 
-    /** Whether the next page may still hold a part of a deleted file. */
+    /** Returns whether the next free page may still hold a part of a deleted file. */
     boolean isNextDirty() {
         return free.first() < cleanFrom;
     }
@@ -104,7 +107,7 @@ final class Pages {
         }
     }
 
-    /** Gives back all but so many free pages. */
+    /** Returns all free pages but the given number to the host. */
     void truncate(int sparePages) throws IOException {
         requireCompact();
         int kept = usedCount() + sparePages;
@@ -129,7 +132,7 @@ final class Pages {
         return cleanFrom > usedCount();
     }
 
-    /** Whether all free pages are at the end. */
+    /** Returns whether all free pages are at the end. */
     boolean isCompact() {
         return free.isEmpty() || free.first() == usedCount();
     }

@@ -12,7 +12,7 @@ record SmallFile(Volume volume, String name, DataCipher cipher) {
         return volume.length(name) >= 0;
     }
 
-    /** Null if the file is absent or damaged. */
+    /** Returns the content, or null if the file is absent or damaged. */
     byte @Nullable [] read() throws IOException {
         int length = (int) volume.length(name) - Integer.BYTES;
         if (length < 0) {
@@ -27,12 +27,12 @@ record SmallFile(Volume volume, String name, DataCipher cipher) {
         return in.fixed32() == CatalogCopy.checksum(sealed, 0, length) ? cipher.open(context(name), sealed) : null;
     }
 
-    /** What the content is sealed under. */
+    /** Returns the context with which the cipher authenticates a file's content. */
     static String context(String name) {
         return "file " + name;
     }
 
-    /** Takes effect with the volume's next commit. */
+    /** Replaces the content with the volume's next commit. */
     void replace(byte[] content) throws IOException {
         byte[] sealed = cipher.seal(context(name), content);
         byte[] bytes = new ByteWriter()

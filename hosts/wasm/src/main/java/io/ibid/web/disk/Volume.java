@@ -37,7 +37,7 @@ final class Volume {
 
     private static final String DAMAGE = "damage/";
 
-    /** Has the pages that no file is known to own after damage to the catalog. */
+    /** The name of the file that collects the pages without a known owner, after damage to the catalog. */
     static final String ORPHANS = "orphans";
 
     final String path;
@@ -84,7 +84,7 @@ final class Volume {
         generation.start(fault == null);
     }
 
-    /** Keeps the names in the order of their last change. */
+    /** Applies one frame of the catalog, and keeps the names in the order of their last change. */
     private void apply(ByteReader changes) {
         while (changes.remaining() > 0) {
             String name = changes.text();
@@ -133,17 +133,17 @@ final class Volume {
         }
     }
 
-    /** Takes effect with the next commit, and lasts until {@link #clearDamage}. */
+    /** Records damage with the next commit. The record lasts until {@link #clearDamage}. */
     void noteDamage(String fault) {
         open(DAMAGE + fault).close();
     }
 
-    /** What this opening or an interrupted one has found. */
+    /** Returns the damage that this opening or an interrupted one has found. */
     List<String> damage() {
         return names(DAMAGE);
     }
 
-    /** Takes effect with the next commit. */
+    /** Removes the records of damage with the next commit. */
     void clearDamage() {
         damage().forEach(fault -> delete(DAMAGE + fault));
     }
@@ -160,7 +160,7 @@ final class Volume {
         return out.toByteArray();
     }
 
-    /** The names that have the prefix, without it. */
+    /** Returns the names that begin with the prefix, with the prefix removed. */
     List<String> names(String prefix) {
         List<String> names = new ArrayList<>();
         for (String name : named.keySet()) {
@@ -171,7 +171,7 @@ final class Volume {
         return names;
     }
 
-    /** Negative if there is no such file. */
+    /** Returns the length of a file, or a negative number if there is no such file. */
     long length(String name) {
         Inode inode = named.get(name);
         return inode == null ? -1 : inode.length;
@@ -188,7 +188,7 @@ final class Volume {
         return file;
     }
 
-    /** The file ends when it is closed or the process dies, unless it gets a name. */
+    /** Creates a file without a name. Unless it gets one, it is deleted when it is closed or the process dies. */
     VolumeFile createTemporary() {
         Inode inode = new Inode();
         inodes.add(inode);
@@ -271,7 +271,10 @@ final class Volume {
         }
     }
 
-    /** The host reports a failed flush only once, but it concerns every file that was written. */
+    /**
+     * Flushes the pages. The host reports a failed flush only once, so the failure is recorded for every file that was
+     * written.
+     */
     void flush() throws IOException {
         try {
             pages.file.flush();
@@ -301,7 +304,7 @@ final class Volume {
         retired.clear();
     }
 
-    /** Makes so many pages free, or returns false. */
+    /** Makes the given number of pages free, or returns false if the disk is full. */
     boolean reservePages(int count) throws IOException {
         if (count > pages.freeCount() && !retired.isEmpty()) {
             commit();
@@ -309,12 +312,15 @@ final class Volume {
         return pages.reserve(count);
     }
 
-    /** Takes the space for so many more bytes from the host, or returns false. */
+    /** Allocates space for the given number of further bytes, or returns false if the disk is full. */
     boolean reserve(long bytes) throws IOException {
         return catalog.reserve() && pages.reserve(Pages.covering(bytes) - retired.size());
     }
 
-    /** A browser does not reveal its quota, so space counts as unlimited until the host refuses some. */
+    /**
+     * Returns the free space. A browser does not reveal its quota, so space counts as unlimited until an allocation
+     * fails.
+     */
     long freeBytes() {
         try {
             return pages.canGrow() ? Long.MAX_VALUE / 4 : Pages.offset(pages.freeCount() + retired.size());

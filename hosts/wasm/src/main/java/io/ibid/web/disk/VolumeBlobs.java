@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Attachment content as one file of the volume for each blob: {@code NAME} when it is finished, and {@code NAME.fetch}
+ * Stores each blob as one file of the volume, which is named {@code NAME} when it is finished and {@code NAME.fetch}
  * during a download.
  */
 final class VolumeBlobs implements BlobFiles {

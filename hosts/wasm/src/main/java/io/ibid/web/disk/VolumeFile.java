@@ -59,7 +59,7 @@ final class VolumeFile implements OpenFile {
         }
     }
 
-    /** Returns whether the last new page has had other content. */
+    /** Allocates pages up to a position. Returns whether the last new page has had other content. */
     private boolean allocate(long end) throws IOException {
         int missing = Pages.covering(end) - inode.pageCount;
         if (!volume.reservePages(missing)) {

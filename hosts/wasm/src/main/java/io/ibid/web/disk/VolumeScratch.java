@@ -9,21 +9,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disposable storage in a volume, which is created at its first use. Staged changes must leave the reserve alone. A
- * transaction may spill into the reserve, because it may be an eviction. So it has a second storage, which is deleted
- * as a whole: removing its keys would need more space.
+ * Disposable storage in a volume, which is created at its first use. Staged changes must not use the reserve. A
+ * transaction may spill into the reserve, because it may be an eviction. Transactions therefore have a second storage,
+ * which is deleted as a whole, since removing its keys would need more space.
  */
 final class VolumeScratch implements Storage {
     private final VolumeSpace space;
     private final VolumeFolder folder;
     private final Function<Folder, SortedStorage> create;
 
-    /** Null in the storage for transactions itself. */
+    /** The second storage, for transactions. This field is null in that storage itself. */
     private final @Nullable VolumeScratch spill;
 
     private @Nullable SortedStorage storage;
 
-    /** Deletes what a killed process has left. */
+    /** Deletes the scratch files that a killed process has left. */
     VolumeScratch(VolumeSpace space, Function<Folder, SortedStorage> create) {
         this(space, "scratch/", create, new VolumeScratch(space, "spill/", create, null));
     }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides the size of a {@link Volume}. It keeps a reserve allocated, so that EVICT works after anybody has used up the
- * quota. Soon after a file is deleted, it closes the gap, returns the surplus to the host, and overwrites the rest, so
- * that erased data leaves the files.
+ * Decides the size of a {@link Volume}. It keeps a reserve allocated, so that EVICT works even if another program has
+ * used up the quota. Soon after a file is deleted, it closes the gap, returns the surplus to the host, and overwrites
+ * the other free pages, so that erased data leaves the files.
  */
 final class VolumeSpace implements DiskReserve.Disk {
     private static final Logger LOG = Logs.of(VolumeSpace.class);
@@ -52,7 +52,8 @@ final class VolumeSpace implements DiskReserve.Disk {
     }
 
     /**
-     * On a nearly full disk, frees what was evicted. The next write may be another eviction, which asks for no space.
+     * Frees the space of evicted documents if the disk is nearly full. The next write may be another eviction, which
+     * would not ask for space.
      */
     void onEviction() {
         try {
@@ -64,7 +65,7 @@ final class VolumeSpace implements DiskReserve.Disk {
         }
     }
 
-    /** A page releases an attachment without a commit. */
+    /** Schedules a deletion of unreferenced attachments, because a page releases an attachment without a commit. */
     private void deleteAttachmentsLater() {
         if (!isRetryScheduled) {
             isRetryScheduled = true;
@@ -97,7 +98,10 @@ final class VolumeSpace implements DiskReserve.Disk {
         }
     }
 
-    /** Lets the first write after an eviction succeed. Returns false if nothing was committed since the last call. */
+    /**
+     * Frees dead data, so that the first write after an eviction succeeds. Returns false if nothing was committed since
+     * the last call.
+     */
     private boolean reclaim() {
         if (store == null || store.salvaging.syncs() == syncsAtReclaim) {
             deleteAttachmentsLater();
@@ -144,7 +148,7 @@ final class VolumeSpace implements DiskReserve.Disk {
         return false;
     }
 
-    /** Must precede the closing of the store. */
+    /** Stops the vacuum. It must be called before the store is closed. */
     void stop() {
         reserveBytes = reserveBytes();
         store = null;

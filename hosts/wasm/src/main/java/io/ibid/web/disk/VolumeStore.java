@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The sorted files of a volume. They are salvaged if they are damaged, and also if the volume is, because they may then
- * only look whole.
+ * The sorted files of a volume. They are salvaged if they are damaged. They are also salvaged if the volume is damaged,
+ * because they may then look whole although they are not.
  */
 final class VolumeStore implements StoreFiles {
     private static final Logger LOG = Logs.of(VolumeStore.class);
@@ -29,7 +29,7 @@ final class VolumeStore implements StoreFiles {
     private final StoreCipher cipher;
     private final Supplier<StoreOptions> options;
 
-    /** Each salvage replaces it. */
+    /** The open storage, which each salvage replaces. */
     private @Nullable SortedStorage sorted;
 
     VolumeStore(
@@ -76,14 +76,14 @@ final class VolumeStore implements StoreFiles {
         }
     }
 
-    /** Does nothing during a salvage, or after one that has left the store unusable. */
+    /** Runs an action on the storage, except during a salvage and after one that has left the store unusable. */
     void ifOpen(Consumer<SortedStorage> action) {
         if (sorted != null && salvaging.isOpen()) {
             action.accept(sorted);
         }
     }
 
-    /** On a full disk, the copies of damaged files give way too. */
+    /** Frees space on a full disk, which includes deleting the kept copies of damaged files. */
     void reclaimSpace() {
         try {
             KeptFiles.delete(folder);

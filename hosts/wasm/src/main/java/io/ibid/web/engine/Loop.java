@@ -51,7 +51,7 @@ public final class Loop implements Clock, Timers, Offload, Randomness, Executor 
         this.host = host;
     }
 
-    /** Sets the handler of what a task throws. */
+    /** Sets the handler for the exceptions of tasks. */
     public void onFailure(Consumer<Throwable> handler) {
         onFailure = handler;
     }
@@ -86,9 +86,10 @@ public final class Loop implements Clock, Timers, Offload, Randomness, Executor 
     }
 
     /**
-     * Runs its work once a turn finds no other task, so that the writes whose messages are queued share one fsync.
+     * Returns the executor for fsyncs. It runs one when a turn finds no other task, so that the writes whose messages
+     * are queued share it.
      *
-     * @param check starts before each fsync, so that the two overlap, and must call back before the outcome is reported
+     * @param check starts before each fsync, so that the two overlap. It must call back before the outcome is reported
      */
     public Offload fsyncs(Consumer<Runnable> check) {
         return (work, done) -> execute(() -> {
@@ -134,7 +135,7 @@ public final class Loop implements Clock, Timers, Offload, Randomness, Executor 
         }
     }
 
-    /** Whether only timers are left. */
+    /** Returns whether only timers are left. */
     public boolean isIdle() {
         return ready.isEmpty() && fsyncs.isEmpty();
     }

@@ -17,7 +17,7 @@ public final class JsBytes {
 
     private JsBytes() {}
 
-    /** The result owns its whole buffer, which may be transferred. */
+    /** Copies bytes to JavaScript. The result owns its whole buffer, which may be transferred. */
     public static Uint8Array toJs(byte[] bytes) {
         return toJs(bytes, 0, bytes.length);
     }

@@ -47,7 +47,7 @@ public final class Main {
         }
     }
 
-    /** Empties a closed database. Returns as {@link #open} does. */
+    /** Empties a closed database. The result is as for {@link #open}. */
     @JSExport
     public static @Nullable Uint8Array erase(JsFiles.Host files, String databaseId) {
         try {

@@ -35,7 +35,7 @@ final class Receipts {
     static final String NAMESPACE = "web.receipts";
     private static final String HORIZON = "horizon";
 
-    /** The receipts of this many clients, which have written last, never expire. */
+    /** The number of most recent writers whose receipts never expire. */
     private static final int LATEST_CLIENTS = 64;
 
     /** The space for the receipts of all other clients. */
@@ -44,7 +44,7 @@ final class Receipts {
     /** About the size of an entry without its reply. */
     private static final int ENTRY_BYTES = 64;
 
-    /** Of a larger reply only the commit is kept. */
+    /** The largest reply that is kept whole. Of a larger one, only the commit id is kept. */
     static final int REPLY_BYTES_MAX = 256 << 10;
 
     private static final Value.Struct UNKNOWN_OUTCOME = Replies.of(
@@ -52,7 +52,7 @@ final class Receipts {
                     ErrorCode.QUERY_EXECUTION,
                     "This tab was suspended for so long that it is unknown whether the write was applied. It was not repeated"));
 
-    /** Names a request. One without a number of its own goes by the id of its call. */
+    /** Names a request. A request without a sequence number uses the id of its call. */
     private record Key(String client, long sequence) {
         static Key of(Call call) {
             return new Key(
@@ -94,7 +94,7 @@ final class Receipts {
     /** The names in the table. */
     private final Set<String> stored;
 
-    /** What the table lacks. A null value is a removal. */
+    /** The changes that are not stored yet, by name. A null value is a removal. */
     private Map<String, @Nullable Value> unsaved = new HashMap<>();
 
     /** @param table the stored entries of {@link #NAMESPACE} */
@@ -114,7 +114,7 @@ final class Receipts {
         return request.arguments().get("sentAt") instanceof Value.Int time ? time.value() : 0;
     }
 
-    /** The reply to a request of which an earlier copy has run or may have. Null if none has. */
+    /** Returns the reply to a request of which an earlier copy has run or may have run. Returns null if none has. */
     Value.@Nullable Struct find(Call request) {
         Key key = Key.of(request);
         TreeMap<Long, Receipt> receipts = clients.get(key.client());
@@ -142,13 +142,13 @@ final class Receipts {
         clients.computeIfAbsent(key.client(), client -> new TreeMap<>()).put(key.sequence(), receipt);
     }
 
-    /** The client has its replies below a sequence number. */
+    /** Removes the receipts below a sequence number, because the client has those replies. */
     void settle(String client, long below) {
         settledBelow.merge(client, below, Math::max);
         remove(client, below);
     }
 
-    /** Bounds what the clients that have gone leave behind. */
+    /** Bounds the state of the clients that have disconnected. */
     void trim(Predicate<String> hasQueuedCalls) {
         settledBelow.keySet().removeIf(hasQueuedCalls.negate());
         expire();
@@ -205,14 +205,14 @@ final class Receipts {
         }
     }
 
-    /** The writes that bring the table up to date. */
+    /** Returns the writes that bring the table up to date. */
     List<SidePut> unsavedPuts() {
         List<SidePut> puts = new ArrayList<>();
         unsaved.forEach((name, value) -> puts.add(LocalStateTable.put(NAMESPACE, name, value)));
         return puts;
     }
 
-    /** The {@link #unsavedPuts} were written, and nothing has changed since. */
+    /** Records that the {@link #unsavedPuts} were written. Nothing may have changed since they were read. */
     void onSaved() {
         unsaved.forEach((name, value) -> {
             if (value == null) {

@@ -35,7 +35,10 @@ final class SharedSettings implements Settings {
         this.clock = clock;
     }
 
-    /** The copy travels as bytes in both directions, because JavaScript would turn 1.0 into 1. */
+    /**
+     * Registers a client, and merges its copy. The copy travels as bytes in both directions, because JavaScript would
+     * turn 1.0 into 1.
+     */
     void watch(Call call) {
         watches.add(call);
         call.onCancel(() -> watches.remove(call));

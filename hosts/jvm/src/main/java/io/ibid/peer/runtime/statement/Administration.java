@@ -44,7 +44,7 @@ public final class Administration {
                         settings, database.memory().of(MemoryUse.STATEMENTS).shareBytes() >> 20);
     }
 
-    /** What was set is in force when this returns, an index that was created is ready. */
+    /** Runs a statement. When this returns, a changed parameter is in force, and a created index is ready. */
     Result run(StatementRun run) {
         return switch (run.kind().needs()) {
             case SETTINGS -> {

@@ -32,12 +32,12 @@ public final class BlockingLocalState {
         this.refuseNesting = refuseNesting;
     }
 
-    /** The value, or null. */
+    /** Returns the value, or null if there is none. */
     public @Nullable Value get(String namespace, String name) {
         return state.get(namespace, name);
     }
 
-    /** A copy of the namespace's entries, by name. */
+    /** Returns a copy of the namespace's entries, by name. */
     public SortedMap<String, Value> list(String namespace) {
         return state.list(namespace);
     }

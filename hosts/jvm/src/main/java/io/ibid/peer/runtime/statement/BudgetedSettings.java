@@ -8,8 +8,8 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /**
- * The settings as a database's own administrator may change them: the heap is shared, so only the operator can give one
- * database more.
+ * The settings with the limit that applies to a database's own administrator. All databases share the heap, so only the
+ * operator can give one of them more memory.
  */
 record BudgetedSettings(Settings settings, long budgetMb) implements Settings {
     @Override

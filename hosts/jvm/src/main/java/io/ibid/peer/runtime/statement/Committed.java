@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of a transaction.
  *
- * @param value what its callback returned
- * @param commitId the commit that it made; 0 for none; of a read-only one the commit that it read
+ * @param value the value that its callback returned
+ * @param commitId the commit that it has made or read. If a read-write transaction has changed nothing, this is the
+ *     newest commit
  */
 public record Committed<T>(@Nullable T value, long commitId) {}

@@ -30,10 +30,10 @@ public final class LocalWriter {
     }
 
     /**
-     * Runs one short decision to its durable end, on whichever thread holds the write lock. Not to be called from a
-     * task of the loop.
+     * Runs one short decision on whichever thread holds the write lock, and waits until it is durable. A task of the
+     * loop must not call this.
      *
-     * @param who writes, for the log
+     * @param who names the writer in the log
      */
     Outcome write(String who, Decision decision) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, decision, null);
@@ -59,7 +59,7 @@ public final class LocalWriter {
         }
     }
 
-    /** As {@link #write}, in this thread, holding the write lock for as long as the lease lasts. */
+    /** As {@link #write}, but runs the decision on this thread, which holds the write lock while the lease lasts. */
     Outcome write(String who, Lease lease, Decision decision) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, lease, decision);
         database.writer().request(waiter);
@@ -87,7 +87,7 @@ public final class LocalWriter {
 
     /** @param waits whether the caller is going to wait for the disk, and may as well run the fsync */
     private void lead(Waiter waiter, boolean waits) {
-        // A caller that was interrupted is no reason to disturb the statements of others.
+        // The interrupt of this caller must not disturb the statements that it runs for other callers.
         boolean interrupted = Thread.interrupted();
         database.writer().serve(waiter, (settle, isOnly) -> {
             if (isOnly && waits) {
@@ -103,10 +103,10 @@ public final class LocalWriter {
     }
 
     /**
-     * How a write ended.
+     * The end of a write.
      *
-     * @param commitId its commit, or the newest one when it changed nothing
-     * @param failure null when it is durable
+     * @param commitId its commit, or the newest one if it changed nothing
+     * @param failure null if the write is durable
      */
     record Outcome(long commitId, @Nullable Throwable failure) {}
 

@@ -96,9 +96,11 @@ public final class Statements {
     }
 
     /**
-     * Runs a statement without waiting for the disk: a mutation has its place among the writes when this returns.
+     * Runs a statement without waiting for the disk. When this returns, a mutation has its place in the order of
+     * writes.
      *
-     * @param ended hears how it ended, on the loop or here; with null for the one that there is not
+     * @param ended receives the result or the failure; the other argument is null. It runs on the loop or on the
+     *     calling thread
      */
     public void begin(
             String text,
@@ -140,7 +142,10 @@ public final class Statements {
         });
     }
 
-    /** The values that concurrent writes have left in one field, what is shown first; empty when there is none. */
+    /**
+     * Returns the values that concurrent writes have left in one field, with the visible value first. The list is empty
+     * if the field has no value.
+     */
     public List<Value> siblings(DocumentKey document, Path field) {
         if (calls.isClosed()) {
             throw closedError.get();
@@ -261,10 +266,11 @@ public final class Statements {
     }
 
     /**
-     * Runs {@code body} as the only writer; false undoes what it did. Gives the commit, or the newest one when nothing
-     * changed.
+     * Runs {@code body} under the write lock, and rolls it back if it returns false. Returns the commit, or the newest
+     * one if nothing changed.
      *
-     * @param lease for how long; null: the body is short, and other threads may run it
+     * @param lease limits the idle time of the body. Null means that the body is short, and that another thread may run
+     *     it
      */
     private long write(String who, @Nullable Lease lease, Predicate<Transaction> body) {
         refuseNesting();
@@ -292,14 +298,14 @@ public final class Statements {
         };
     }
 
-    /** Whether the calling thread works for the callback of a transaction that may write. */
+    /** Returns whether the calling thread works for the callback of a read-write transaction. */
     public boolean isPartOfTransaction() {
         return inTransaction.get();
     }
 
     /**
-     * Runs something that the callback of a transaction that may write waits for: to write beside the transaction is
-     * refused there.
+     * Runs a task that the callback of a read-write transaction waits for. The task's writes outside that transaction
+     * are rejected.
      */
     public <T> T asPartOfTransaction(Callable<T> part) throws Exception {
         boolean before = inTransaction.get();
@@ -313,7 +319,7 @@ public final class Statements {
         }
     }
 
-    /** In the callback of a transaction, its own thread would wait for itself. */
+    /** Throws inside the callback of a read-write transaction, where a write would wait for its own thread. */
     public void refuseNesting() {
         if (inTransaction.get()) {
             throw TransactionScope.nestedWrite();

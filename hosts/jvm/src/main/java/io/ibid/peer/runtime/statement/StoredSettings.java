@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * A server's system parameters: what ALTER SYSTEM sets is stored before it takes effect, and wins over the environment
- * and the configuration at later starts, until it is reset. Any thread but the loop's.
+ * A server's system parameters. A value that ALTER SYSTEM sets is stored before it takes effect. At later starts it
+ * overrides the environment and the configuration, until it is reset. Any thread but the loop's.
  */
 public final class StoredSettings implements Settings {
     private static final Logger LOG = Logs.of(StoredSettings.class);
@@ -34,8 +34,8 @@ public final class StoredSettings implements Settings {
     }
 
     /**
-     * Puts the stored values into force, while the database opens. A value that this version refuses stays stored, and
-     * is ignored.
+     * Applies the stored values while the database opens. A value that this version rejects is ignored, and stays
+     * stored.
      */
     public static void load(String databaseId, Parameters parameters, LocalState state) {
         state.list(NAMESPACE).forEach((name, value) -> {

@@ -14,7 +14,7 @@ public final class WriteLockTimeout extends IbidException {
                         + limitMs + " ms while other writes wait; write fewer documents at a time, or add an index");
     }
 
-    /** Whether a statement failed for this reason. */
+    /** Returns whether a statement failed for this reason. */
     public static boolean caused(Throwable failure) {
         return failure instanceof WriteLockTimeout || failure.getCause() instanceof WriteLockTimeout;
     }

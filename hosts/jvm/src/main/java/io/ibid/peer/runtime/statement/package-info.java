@@ -1,11 +1,9 @@
 /**
- * Statements and transactions, run in the thread of who asks for them.
+ * Runs statements and transactions on the thread of their caller.
  *
- * <p>Entry point: {@link io.ibid.peer.runtime.statement.Statements}. A SELECT reads a published snapshot at once; what
- * writes waits for the write lock with {@link io.ibid.peer.runtime.statement.LocalWriter} and comes back when its
- * commit is durable. {@link io.ibid.runtime.statement.Rights} says who may do what,
- * {@link io.ibid.runtime.statement.StatementLimits} how long and with how much memory.
- * {@link io.ibid.runtime.statement.StatementRunner} is the part without threads, which the web engine shares.
+ * <p>The entry point is {@link io.ibid.peer.runtime.statement.Statements}. A SELECT reads a published snapshot at once.
+ * A mutation waits for the write lock in {@link io.ibid.peer.runtime.statement.LocalWriter}, and returns when its
+ * commit is durable. The rights and limits of statements are in {@code io.ibid.runtime.statement}.
  */
 @NullMarked
 package io.ibid.peer.runtime.statement;

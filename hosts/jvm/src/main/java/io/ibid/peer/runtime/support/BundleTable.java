@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the requests for support bundles as documents of a collection that never syncs. A document keeps its archive
- * from the attachments' garbage collection, and lets the request rate be counted across restarts.
+ * Stores the requests for support bundles as documents of a collection that never syncs. Such a document protects its
+ * archive from the garbage collection of attachments, and lets the request rate be counted across restarts.
  */
 final class BundleTable {
     private static final String SELECT = "SELECT * FROM " + SUPPORT_BUNDLES + " ORDER BY _id";
@@ -47,7 +47,7 @@ final class BundleTable {
         this.peerKey = peerKey;
     }
 
-    /** Oldest first. */
+    /** Returns the entries, oldest first. */
     List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         try (Execution rows = statements.read(
@@ -66,9 +66,10 @@ final class BundleTable {
     /**
      * Adds an entry and prunes older ones, in one commit.
      *
-     * @param uploads whether the device's small peer info gets the token too, from where its server fetches the archive
-     * @param dropped entries that lose their archive
-     * @param deleted entries that go entirely
+     * @param uploads whether the token is also put into the device's small peer info, so that its server fetches the
+     *     archive
+     * @param dropped the entries that lose their archive
+     * @param deleted the entries that are deleted entirely
      */
     void add(Entry entry, boolean uploads, List<Entry> dropped, List<Entry> deleted) {
         statements.transaction(new TransactionOptions(false, "support bundle"), scope -> {

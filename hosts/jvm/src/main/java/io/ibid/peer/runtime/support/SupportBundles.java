@@ -127,7 +127,10 @@ public final class SupportBundles implements SystemCollection {
         }
     }
 
-    /** Looks both ways, so that entries from a clock that was far ahead do not block requests until then. */
+    /**
+     * Returns whether an entry counts towards the rate. An entry far in the future does not, so that a wrong clock
+     * cannot block requests until then.
+     */
     private static boolean isRecent(Entry entry, Instant now) {
         return !SUPPORT_BUNDLE_RATE_WINDOW_MS.isReachedBy(
                 Duration.between(entry.createdAt(), now).abs().toMillis());

@@ -7,19 +7,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Who waits for which commit to be published. Any thread. */
+/** Lets threads wait until a commit is published. Any thread. */
 public final class CommitWatch {
     private record Waiter(long commitId, CountDownLatch woken) {}
 
     private final LongSupplier newest;
     private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
-    /** @param newest gives the newest published commit, or throws when there is none any more */
+    /** @param newest returns the newest published commit, and throws once the database is closed */
     public CommitWatch(LongSupplier newest) {
         this.newest = newest;
     }
 
-    /** A commit is visible now. */
+    /** Wakes the threads that wait for this commit or an earlier one. */
     public void published(long commitId) {
         for (Waiter waiter : waiters) {
             if (waiter.commitId <= commitId) {
@@ -28,7 +28,7 @@ public final class CommitWatch {
         }
     }
 
-    /** Nothing will be published any more. */
+    /** Wakes all waiting threads, because no further commit will be published. */
     public void close() {
         published(Long.MAX_VALUE);
     }
@@ -36,9 +36,9 @@ public final class CommitWatch {
     /**
      * Waits until a commit is published.
      *
-     * @return false when the time is over before
-     * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the
-     *     database is closed
+     * @return false after the timeout
+     * @throws IbidException {@code query/execution} if the thread is interrupted, {@code store/closed} if the database
+     *     is closed
      */
     public boolean await(long commitId, long timeoutMs) {
         if (newest.getAsLong() >= commitId) {
@@ -47,7 +47,7 @@ public final class CommitWatch {
         Waiter waiter = new Waiter(commitId, new CountDownLatch(1));
         waiters.add(waiter);
         try {
-            // Once more, because it may have been published just before anybody knew of the waiter.
+            // The commit may have been published just before the waiter was added.
             if (newest.getAsLong() < commitId) {
                 waiter.woken.await(timeoutMs, TimeUnit.MILLISECONDS);
             }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * All threads of one open database, which end together.
+ * All threads of one open database. They end together.
  *
- * @param workers take what blocks off the loop
- * @param transfers take what waits for the object store of a cluster
+ * @param workers run the work that would block the loop
+ * @param transfers run the work that waits for the object store of a cluster
  */
 public record DatabaseThreads(
         Loop loop,
@@ -21,10 +21,10 @@ public record DatabaseThreads(
     private static final Duration TRANSFER_QUEUE_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * Each is started when there is something for it.
+     * Creates the executors. Each thread starts when it first has work.
      *
-     * @param name what their names begin with
-     * @param failed told of a task of the loop that threw
+     * @param name the prefix of the threads' names
+     * @param failed receives the exception of a task of the loop
      */
     public static DatabaseThreads of(String name, int workers, Consumer<Throwable> failed) {
         Loop loop = new Loop(name + "-loop", failed);
@@ -38,7 +38,7 @@ public record DatabaseThreads(
                 new ObserverThreads(name + "-observer-"));
     }
 
-    /** In the order in which they give each other work. */
+    /** Closes each executor before those to which it passes work. */
     @Override
     public void close() {
         observers.close();

@@ -8,14 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the fsyncs of one database, one at a time: on its own thread, or on the writer that caused it.
+ * Runs the fsyncs of one database, one at a time, either on its own thread or on the writer that has caused the fsync.
  *
- * <p>A writer that releases the write lock is going to wait for the disk anyway. When the core asks for an fsync while
- * that writer drives the loop, the job is left for the writer, who takes it with {@link #help} before it parks; this is
- * the leader of a group commit, without two thread switches. Every other fsync goes to the thread, which the first of
- * them starts, and no writer takes it from there: the thread goes from fsync to fsync without sleeping, while a writer
- * would have to wake it for the next one. The core asks for the next fsync only after the last one is done, so there is
- * at most one job.
+ * <p>A writer that releases the write lock is about to wait for the disk anyway. If the core asks for an fsync while
+ * that writer has borrowed the loop, the job is left for the writer, which runs it in {@link #help} before it parks.
+ * The writer thus leads the group commit, and two thread switches are saved.
+ *
+ * <p>Every other fsync runs on the executor's thread, which starts with the first of them. No writer takes such a job,
+ * because the thread goes from one fsync to the next without sleeping, while a writer would have to wake it again. The
+ * core asks for an fsync only after the previous one has finished, so there is at most one job.
  */
 public final class FsyncExecutor implements Offload, AutoCloseable {
     private final Loop loop;
@@ -67,8 +68,8 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
     }
 
     /**
-     * Runs {@code settle} on the loop; an fsync that it asks for right there is left for this thread to {@link #help}
-     * with.
+     * Runs {@code settle} on the loop. If it runs on this thread and asks for an fsync, this thread must run that fsync
+     * with {@link #help}.
      */
     public void settleAndLead(Runnable settle) {
         Thread me = Thread.currentThread();

@@ -5,21 +5,21 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Counts the calls that are in flight, so that close can let them end and refuse new ones. Any thread. */
+/** Counts the calls in flight, so that closing can wait for them and reject new ones. Any thread. */
 public final class InFlight {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
     private int calls;
     private boolean closed;
 
-    /** Begins a call, or throws what {@code refusal} gives once closed. */
+    /** Begins a call. After {@link #close}, throws the supplied exception instead. */
     public void enter(Supplier<? extends RuntimeException> refusal) {
         if (!tryEnter()) {
             throw refusal.get();
         }
     }
 
-    /** Begins a call, unless this is closed. */
+    /** Begins a call, or returns false after {@link #close}. */
     public boolean tryEnter() {
         lock.lock();
         try {
@@ -45,9 +45,9 @@ public final class InFlight {
     }
 
     /**
-     * Lets no call begin any more and waits for those that run.
+     * Rejects new calls, and waits for the running ones.
      *
-     * @return false when it was closed before
+     * @return false if it was already closed
      */
     public boolean close(long timeoutMs) {
         lock.lock();

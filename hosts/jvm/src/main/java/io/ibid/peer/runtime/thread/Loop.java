@@ -13,16 +13,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The serial executor that confines the state of one database: its tasks run one after another and see each other's
+ * The serial executor that confines the state of one database. Its tasks run one after another, and see each other's
  * writes.
  *
- * <p>It has a thread of its own, but an idle loop may be borrowed: {@link #execute} always queues for the thread,
- * {@link #runSoon} runs the task on the caller when nothing is queued or running. For a lone writer this saves every
- * thread switch on the way from the statement to the disk and back, which would otherwise cost as much as a fast disk's
- * sync. {@code pending} counts tasks that have not ended; whoever raises it from 0 owns the loop. A borrower that
- * leaves it above 0 continues with a few tasks that other would-be borrowers have queued, since waking the thread costs
- * more than most tasks, and then hands over to the thread. The thread is started when there is something for it:
- * opening a database does not wait for threads to come up.
+ * <p>The loop has a thread of its own, which starts with its first task, so opening a database waits for no thread. But
+ * a caller may also borrow an idle loop. {@link #execute} always queues for the thread, while {@link #runSoon} runs the
+ * task on the caller if nothing is queued or running. For a lone writer this saves every thread switch between the
+ * statement and the disk, which would cost as much as the fsync of a fast disk.
+ *
+ * <p>{@code pending} counts the tasks that have not ended, and the thread that raises it from 0 owns the loop. A
+ * borrower that leaves it above 0 also runs a few tasks that other calls of {@code runSoon} have queued, since waking
+ * the thread costs more than most tasks. It then hands the loop over to the thread.
  */
 public final class Loop implements Executor, AutoCloseable {
 
@@ -41,13 +42,13 @@ public final class Loop implements Executor, AutoCloseable {
     private final Thread thread;
     private final Consumer<Throwable> failed;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /** Whoever owns the loop only. */
+    /** Whether the thread has started. Only the owner of the loop uses this field. */
     private boolean started;
 
     private volatile boolean granted;
     private volatile boolean closed;
 
-    /** @param failed told of a task that threw, which is a broken invariant: the instance must stop */
+    /** @param failed receives the exception of a task, which means that an invariant is broken */
     public Loop(String name, Consumer<Throwable> failed) {
         this.failed = failed;
         this.thread = Threads.daemon(name, this::drainForEver);
@@ -56,8 +57,8 @@ public final class Loop implements Executor, AutoCloseable {
     /** Queues the task for the loop's thread. Tasks that arrive after {@link #close} has finished are dropped. */
     @Override
     public void execute(Runnable task) {
-        // Counted before it is added: an idle loop then has an empty queue, so nobody who borrows it overtakes an
-        // earlier task of its own.
+        // The task is counted before it is added. So an idle loop has an empty queue, and a borrower cannot overtake
+        // its own earlier task.
         boolean isIdle = pending.getAndIncrement() == 0;
         tasks.add(task);
         if (isIdle) {
@@ -66,8 +67,8 @@ public final class Loop implements Executor, AutoCloseable {
     }
 
     /**
-     * Runs the task here and now when the loop is idle, else queues it, as Android's main thread always does. Not to be
-     * called from a task of this loop.
+     * Runs the task on the calling thread if the loop is idle, and otherwise queues it. Android's main thread always
+     * queues it. A task of this loop must not call this method.
      */
     public void runSoon(Runnable task) {
         if (Host.current().isMainThread() || !pending.compareAndSet(0, 1)) {
@@ -85,7 +86,7 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** As {@link #runSoon}, for tasks of threads that outlive the loop: what comes after {@link #close} is dropped. */
+    /** As {@link #runSoon}, for threads that outlive the loop. A task that arrives after {@link #close} is dropped. */
     public void runSoonWhileOpen(Runnable task) {
         runSoon(() -> {
             if (!closed) {
@@ -94,7 +95,7 @@ public final class Loop implements Executor, AutoCloseable {
         });
     }
 
-    /** How many tasks are queued or running. Any thread. */
+    /** Returns the number of tasks that are queued or running. Any thread. */
     public int backlog() {
         return pending.get();
     }
@@ -125,14 +126,14 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** The next task, of which it is known that it is there or is just being added. */
+    /** Returns the next task. It has been counted, so it is in the queue or is just being added. */
     private Runnable next() {
         Runnable task = tasks.poll();
         for (int i = 0; task == null; i++) {
             if (i < SPINS) {
                 Thread.onSpinWait();
             } else {
-                // Whoever adds it has lost its processor in between.
+                // The thread that adds the task was descheduled after counting it.
                 LockSupport.parkNanos(this, 1_000);
             }
             task = tasks.poll();
@@ -148,7 +149,7 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** Ends the thread once everything queued so far has run; waits for that unless called from the loop itself. */
+    /** Ends the thread once all tasks queued so far have run. Waits for that, unless the loop itself is the caller. */
     @Override
     public void close() {
         execute(() -> {

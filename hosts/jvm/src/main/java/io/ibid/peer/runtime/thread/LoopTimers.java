@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers that fire on the loop of one database. All databases of the process share the thread that waits, since it only
- * posts, or runs a short task. Any thread.
+ * Timers that fire on the loop of one database. All databases of the process share one timer thread, since it only
+ * posts tasks or runs short ones. Any thread.
  */
 public final class LoopTimers implements Timers, AutoCloseable {
     private static final ScheduledThreadPoolExecutor WAITING = waiting();
@@ -39,20 +39,20 @@ public final class LoopTimers implements Timers, AutoCloseable {
     }
 
     /**
-     * In the background profile, long timers are coalesced, and the waiting thread borrows the loop instead of waking
-     * its thread.
+     * Enables the background profile while the supplier returns true. Long timers are then coalesced, and the timer
+     * thread borrows the loop instead of waking the loop's thread.
      */
     public void followPowerProfile(BooleanSupplier isInBackground) {
         this.isInBackground = isInBackground;
     }
 
-    /** The delay to the next multiple of {@link #SLOT_MS} for a long timer, and otherwise 0. */
+    /** Returns the delay to the next multiple of {@link #SLOT_MS} for a long timer, and 0 for a short one. */
     static long slackMs(long delayMs, long nowMs) {
         return delayMs < LONG_TIMER_MS ? 0 : Math.floorMod(-nowMs, SLOT_MS);
     }
 
     /**
-     * The profile counts as it is at the timer's end, because most timers of an idle device were set in the foreground.
+     * Fires a timer. The power profile is read now, because most timers of an idle device were set in the foreground.
      */
     private void onDue(Pending pending, long delayMs) {
         if (!isInBackground.getAsBoolean()) {
@@ -88,14 +88,14 @@ public final class LoopTimers implements Timers, AutoCloseable {
         return pending;
     }
 
-    /** Nothing fires any more. */
+    /** Cancels all timers, including those that are set later. */
     @Override
     public void close() {
         closed = true;
         open.forEach(Pending::forget);
     }
 
-    /** Cancelled on the loop only, so that a cancelled task that was already posted does not run. */
+    /** One timer. Only the loop cancels it, so a cancelled task does not run even if it was already posted. */
     private final class Pending implements Timer, Runnable {
         private final Runnable task;
         private boolean cancelled;

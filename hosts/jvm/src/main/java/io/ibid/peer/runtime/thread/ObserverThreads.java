@@ -16,19 +16,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Platform daemon threads for listeners.
+ * The daemon threads that call the listeners of observers.
  *
- * <p>A few threads share all deliveries: mostly a listener is done at once, and a thread each would cost the writer who
- * causes a thousand deliveries more than the deliveries themselves. But listeners are the application's code and may
- * block for as long as they like. So a thread that has been in one listener for {@code SLOW_LISTENER_NS} while others
- * wait is replaced, and ends when its listener does: a listener that blocks for ever holds a thread of its own and
- * delays the others no longer than that.
+ * <p>A few threads share all deliveries. Most listeners return at once, and a thread for each would cost a writer that
+ * causes a thousand deliveries more than the deliveries do. But listeners are the application's code, and may block for
+ * any time. So a watchdog replaces a thread that has spent {@code SLOW_LISTENER_NS} in one listener while other
+ * deliveries wait. The replaced thread ends when its listener returns. A listener that blocks for ever thus keeps one
+ * thread, and delays the others only for that time.
  */
 public final class ObserverThreads implements Executor, AutoCloseable {
 
     /**
-     * Ten deliveries a second, each alone, cost half a thousandth of a processor for this. The only processor has
-     * something better to do.
+     * How long an idle thread spins before it sleeps. At ten deliveries a second this costs 0.05% of a processor. A
+     * machine with one processor does not spin.
      */
     private static final long LINGER_NS =
             Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(50) : 0;
@@ -46,28 +46,28 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         this(name, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
-    /** @param sharingMax how many threads share the deliveries, those in a listener that blocks not counted */
+    /** @param sharingMax the number of threads that share the deliveries, without those that a listener blocks */
     ObserverThreads(String name, int sharingMax) {
         this.factory = StatementThread.factory(name);
         this.sharingMax = sharingMax;
     }
 
-    /** Never blocks. After close nothing more is delivered. */
+    /** Queues a delivery without blocking. A delivery after {@link #close} is dropped. */
     @Override
     public void execute(Runnable delivery) {
-        // A delivery that an idle thread takes at once waits for no listener, so the watchdog can sleep on.
+        // If an idle thread takes the delivery at once, it waits for no listener, so the watchdog need not wake.
         if (closed || deliveries.tryTransfer(delivery)) {
             return;
         }
         deliveries.put(delivery);
-        // Another caller may take the last place, for a listener that blocks.
+        // Another caller may start the last allowed thread, and its listener may block.
         boolean hasStarted = sharing.get() < sharingMax && share();
         if (!hasStarted && !deliveries.hasWaitingConsumer() && !watching.get() && watching.compareAndSet(false, true)) {
             wakeWatch();
         }
     }
 
-    /** Starts a thread, unless all places are taken. */
+    /** Starts a thread, unless the limit is reached. */
     private boolean share() {
         if (sharing.incrementAndGet() > sharingMax) {
             sharing.decrementAndGet();
@@ -120,7 +120,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         }
     }
 
-    /** Ends idle threads; those in a listener end with it. */
+    /** Ends the idle threads. A thread that is in a listener ends when the listener returns. */
     @Override
     public void close() {
         closed = true;
@@ -129,7 +129,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         LockSupport.unpark(watch);
     }
 
-    /** Wakes an idle thread, which sees then that it is over. */
+    /** Does nothing. It wakes an idle thread, which then sees that the executor is closed. */
     private static void end() {}
 
     private final class Worker implements Runnable {
@@ -157,7 +157,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
                 workers.remove(this);
                 if (!replaced.get()) {
                     sharing.decrementAndGet();
-                    // Whoever came before that has counted on this thread.
+                    // A delivery that was queued before the decrement has relied on this thread.
                     if (!deliveries.isEmpty() && !closed) {
                         share();
                     }
@@ -166,8 +166,8 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         }
 
         /**
-         * Looks for a while before it sleeps, so that a writer who writes again at once need not wake it, which takes
-         * as long as a commit in memory.
+         * Spins for the next delivery before the thread sleeps. A writer that writes again at once then need not wake
+         * the thread, which takes as long as a commit in memory.
          */
         private @Nullable Runnable linger() {
             long until = System.nanoTime() + LINGER_NS;
@@ -179,7 +179,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             return delivery;
         }
 
-        /** Waits for the next delivery; null when there is none for long. */
+        /** Waits for the next delivery, and returns null after the idle timeout. */
         private @Nullable Runnable next() {
             Runnable soon = linger();
             if (soon != null) {

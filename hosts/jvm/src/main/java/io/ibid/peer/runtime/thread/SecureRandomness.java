@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.thread;
 import io.ibid.core.env.Randomness;
 import java.security.SecureRandom;
 
-/** Randomness that nobody can guess: ids, nonces and jitter all come from here. */
+/** Cryptographically strong randomness, for ids, nonces and jitter. */
 public final class SecureRandomness implements Randomness {
     private final SecureRandom random = new SecureRandom();
 

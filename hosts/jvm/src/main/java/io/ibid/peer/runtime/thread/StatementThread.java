@@ -8,11 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * A daemon thread with stack enough for any statement, however deep it nests and whatever the compilers have made of
- * the parser.
+ * A daemon thread whose stack suffices for the deepest statement, however the JIT compilers have compiled the parser.
  */
 public final class StatementThread extends Thread {
-    /** Three times what the deepest statement was seen to take. Only what is used of it costs memory. */
+    /** Three times the stack that the deepest statement was measured to need. Only the used part costs memory. */
     private static final long STACK_BYTES = 4 << 20;
 
     private StatementThread(Runnable work, String name) {
@@ -20,15 +19,15 @@ public final class StatementThread extends Thread {
         setDaemon(true);
     }
 
-    /** Makes threads of this kind, with numbers behind the name. */
+    /** Returns a factory of such threads, which appends a number to the name. */
     public static ThreadFactory factory(String name) {
         AtomicInteger number = new AtomicInteger();
         return work -> new StatementThread(work, name + number.getAndIncrement());
     }
 
     /**
-     * Prepares something made of a string: here as a rule, and when the text nests deeply and this is the thread of
-     * another caller, on one of this kind.
+     * Runs the preparation of a statement on the calling thread. If the statement nests deeply and the caller's stack
+     * may be small, it runs on a new thread of this class instead.
      */
     public static <T> T prepare(String text, Supplier<T> preparation) {
         if (Thread.currentThread() instanceof StatementThread || !Parser.nestsDeeply(text)) {

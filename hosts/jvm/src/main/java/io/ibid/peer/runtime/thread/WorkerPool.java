@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded pool of platform threads that takes blocking work off the loop. Threads are made as needed and end when
- * idle.
+ * The bounded pool of platform threads that runs blocking work for the loop. Threads start when they are needed, and
+ * end when they are idle.
  *
- * <p>When the work of a unit is written, the worker borrows the loop to say so and takes the sync itself, as a writer
- * does: else a change from a remote peer would meet two more sleeping threads on its way to the observers.
+ * <p>When a worker has written a unit, it borrows the loop to report that, and runs the fsync itself, as a local writer
+ * does. Otherwise a change from a remote peer would have to wake two more threads on its way to the observers.
  */
 public final class WorkerPool implements Offload, AutoCloseable {
     private final Loop loop;
@@ -59,7 +59,7 @@ public final class WorkerPool implements Offload, AutoCloseable {
                 syncs.help();
             });
         } catch (RejectedExecutionException closing) {
-            // A task of the loop that was queued before the close asks for work behind it.
+            // A task of the loop that was queued before the close has asked for work after it.
             loop.execute(() -> {
                 done.accept(new IbidException(ErrorCode.STORE_CLOSED, "The database is being closed", closing));
                 release.run();
@@ -67,7 +67,7 @@ public final class WorkerPool implements Offload, AutoCloseable {
         }
     }
 
-    /** Lets running work end for a limited time and starts no more. */
+    /** Rejects new work, and waits a limited time for the running work. */
     @Override
     public void close() {
         threads.shutdown();
