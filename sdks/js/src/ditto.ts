@@ -11,7 +11,7 @@ import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger, logFailure } from './logger.ts';
 import type { Observer } from './observer.ts';
 import { Presence } from './presence.ts';
-import { type Start, VERSION } from './protocol.ts';
+import { CALLS_VERSION, type Start, VERSION } from './protocol.ts';
 import { SmallPeerInfo } from './small-peer-info.ts';
 import { DittoStorage } from './storage.ts';
 import { Store } from './store.ts';
@@ -229,6 +229,7 @@ function nameOf(config: DittoConfig): DatabaseName {
 function openOptions(config: DittoConfig): OpenOptions {
   return {
     ...nameOf(config),
+    callsVersion: CALLS_VERSION,
     connect: config.connect,
     ...(config.encryptionKey != null && { encryptionKey: keyBytes(config.encryptionKey) }),
     systemParameters: config.systemParameters ?? {},

@@ -7,6 +7,9 @@
 declare const PACKAGE_VERSION: string;
 export const VERSION: string = PACKAGE_VERSION;
 
+/** The version of the engine's calls that this package speaks. */
+export const CALLS_VERSION = 1;
+
 /** A page acknowledges answers whenever it has received this many bytes. */
 export const ACK_BYTES = 1 << 20;
 

@@ -97,7 +97,10 @@ test('a device in Node', async (t) => {
   });
 
   await t.test("knows each of the engine's error codes", async () => {
-    const java = readFileSync(join(sources, '../../engine/core/src/main/java/io/ibid/core/error/ErrorCode.java'), 'utf8');
+    const java = readFileSync(
+      join(sources, '../../engine/core/src/main/java/io/ibid/core/error/ErrorCode.java'),
+      'utf8',
+    );
     const known = await tab.run(({ ERROR_CODES }) => ERROR_CODES);
     const codes = java.match(/(?<=")(?!cluster)[a-z]+\/[a-z-]+(?=")/g);
     assert.deepEqual(

@@ -16,6 +16,7 @@ export interface DatabaseName {
 
 /** What the engine is opened with. It gets these as a CBOR struct. */
 export interface OpenOptions extends DatabaseName {
+  callsVersion: number;
   connect: DittoConfigConnect;
   encryptionKey?: Uint8Array;
   systemParameters: SystemParameters;

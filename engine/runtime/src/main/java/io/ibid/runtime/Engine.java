@@ -171,11 +171,6 @@ public final class Engine {
                 database.sync().subscriptions(), loop, SubscriptionQuery.prepare(text, options, arguments), text);
     }
 
-    /** Applies the parameters that ALTER SYSTEM has changed. Loop only. */
-    public void onParametersChanged() {
-        database.parametersChanged();
-    }
-
     /**
      * Handles a failure that a task of the loop has thrown. Unless a read has failed, an invariant is broken, so the
      * database rejects all further writes. Loop only.

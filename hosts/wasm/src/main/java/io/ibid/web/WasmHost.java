@@ -12,12 +12,13 @@ import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.value.Value;
 import io.ibid.runtime.DatabaseConfigs;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.calls.LogCalls;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.diagnosis.Cause;
@@ -79,19 +80,18 @@ public final class WasmHost implements EngineHost {
     private final ServerClient client;
     private final ServerLinks links;
 
-    /** @param options what the page has configured, such as {@code databaseID} */
-    public WasmHost(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, Value.Struct options) {
+    public WasmHost(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, OpenOptions options) {
         this.loop = loop;
         this.files = files;
         Logs.install(log);
-        String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
-        this.parameters = parameters(options);
-        this.server = serverOf(options);
+        String databaseId = options.databaseId();
+        Parameters.warnings(options.systemParameters()).forEach(LOG::warn);
+        this.parameters = new Parameters(false, Map.of(), options.systemParameters());
+        this.server = options.server();
         this.client = new ServerClient(network);
-        byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
+        byte[] encryptionKey = options.encryptionKey();
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
-        this.machine = new HostMachine(
-                options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY, folder);
+        this.machine = new HostMachine(options.machine(), folder);
         try {
             this.engine = new Engine(this);
             Database database = engine.database();
@@ -99,30 +99,15 @@ public final class WasmHost implements EngineHost {
             database.sync().peers().saveAcknowledgementsPromptly();
             this.links = new ServerLinks(loop, client, engine.logins(), engine.dialling());
             TabFailover tabs = new TabFailover(engine, folder.lastLogout());
-            this.engineCalls = new EngineCalls(engine, calls, tabs, server);
+            this.engineCalls = new EngineCalls(engine, calls, server, null, tabs);
             tabs.register(calls);
-            log.register(calls);
+            new LogCalls(log::watch).register(calls);
             loop.onFailure(engine::onTaskFailed);
             loop.execute(engine::start);
         } catch (DamagedFileException damage) {
             folder.salvage(); // the worker then starts another engine
             throw damage;
         }
-    }
-
-    private static @Nullable ServerAddress serverOf(Value.Struct options) {
-        return options.get("connect") instanceof Value.Struct connect
-                        && connect.get("mode").equals(Value.of("server"))
-                        && connect.get("url") instanceof Value.Text(String url)
-                ? ServerAddress.parse(url)
-                : null;
-    }
-
-    private static Parameters parameters(Value.Struct options) {
-        Value.Struct configured =
-                options.get("systemParameters") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
-        Parameters.warnings(configured).forEach(LOG::warn);
-        return new Parameters(false, Map.of(), configured);
     }
 
     @Override

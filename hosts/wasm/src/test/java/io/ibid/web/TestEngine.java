@@ -1,6 +1,7 @@
 package io.ibid.web;
 
 import io.ibid.core.value.Value;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.web.disk.JvmCrypto;
 import io.ibid.web.disk.ModelFiles;
 import io.ibid.web.engine.TestCalls;
@@ -24,7 +25,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public TestEngine(Value.Struct options, ModelFiles files) {
-        engine = new WasmHost(host.loop(), page.calls(), files, new JvmCrypto(), network, options);
+        engine = new WasmHost(host.loop(), page.calls(), files, new JvmCrypto(), network, new OpenOptions(options));
     }
 
     @Override

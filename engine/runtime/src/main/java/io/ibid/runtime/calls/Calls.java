@@ -7,18 +7,27 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.logging.Excerpt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** Routes the calls of clients to their handlers, and tracks the calls that have not ended. Loop only. */
 public final class Calls {
+    /** The version of the calls. It changes when an existing call does, and not when a call or an optional field is added. */
+    public static final int VERSION = 1;
+
+    /** Bounds the calls that have not ended. A page keeps at most 250,000. */
+    private static final int OPEN_CALLS_MAX = 1_000_000;
+
     /**
      * The most memory that the decoded arguments of one call may take. It is a quarter of the heap that the Wasm plans
      * with.
@@ -57,6 +66,11 @@ public final class Calls {
         }
     }
 
+    /** Returns the names of the registered calls. */
+    public SortedSet<String> names() {
+        return new TreeSet<>(handlers.keySet());
+    }
+
     /** Wraps the handler of a call. The interceptor either answers the call itself, or runs its second argument. */
     public void intercept(String method, BiConsumer<Call, Runnable> interceptor) {
         Consumer<Call> handler = Objects.requireNonNull(handlers.get(method), method);
@@ -78,8 +92,12 @@ public final class Calls {
             Consumer<Call> handler = handlers.get(method);
             if (handler == null) {
                 throw new IbidException(
-                        ErrorCode.SDK_UNSUPPORTED,
-                        "The tab that runs the database does not know the call " + method + ". Reload all tabs.");
+                        ErrorCode.SDK_UNSUPPORTED, "This database does not have the call " + Excerpt.of(method));
+            }
+            if (open.size() > OPEN_CALLS_MAX) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "More than " + OPEN_CALLS_MAX + " calls are in flight; wait for replies, or cancel watches");
             }
             call.arguments = decode(arguments);
             handler.accept(call);
@@ -91,10 +109,14 @@ public final class Calls {
     /** Decodes the arguments that a client has encoded. */
     public static Value.Struct decode(byte[] arguments) {
         try {
-            return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX))
-                            instanceof Value.Struct struct
-                    ? struct
-                    : Value.Struct.EMPTY;
+            Value decoded = Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX));
+            if (decoded instanceof Value.Struct struct) {
+                return struct;
+            }
+            if (decoded instanceof Value.Null) {
+                return Value.Struct.EMPTY;
+            }
+            throw new IbidException(ErrorCode.VALIDATION, "Invalid arguments: they must be an object");
         } catch (MalformedException e) {
             throw new IbidException(ErrorCode.VALIDATION, "Invalid arguments: " + e.getMessage(), e);
         }

@@ -3,9 +3,11 @@ package io.ibid.runtime.calls;
 import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.PresenceJson;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.function.Consumer;
  */
 final class ConnectionRequests {
     private final Env env;
+    private final EngineHost host;
     private final ConnectionGate gate;
     private final List<Call> handlers = new ArrayList<>();
     /**
@@ -30,6 +33,7 @@ final class ConnectionRequests {
 
     ConnectionRequests(Engine engine) {
         this.env = engine.env();
+        this.host = engine.host();
         this.gate = engine.gate();
     }
 
@@ -61,6 +65,9 @@ final class ConnectionRequests {
                 .put("id", Value.of(id))
                 .put("peerKey", Value.of(peerKey))
                 .put("connectionType", Value.of(PresenceJson.connectionType(transport)))
+                .put(
+                        "identityMetadata",
+                        Value.of(Json.write(host.syncState().identityMetadata().apply(PeerKey.parse(peerKey)))))
                 .put("metadata", Value.of(Json.write(PresenceJson.metadata(metadata))))
                 .build();
         handlers.getLast().emit(request);

@@ -2,6 +2,7 @@ package io.ibid.runtime.calls;
 
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.Transports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,10 +16,19 @@ public final class EngineCalls {
     /** The tasks that wait for the kept login to take effect; null once it has. */
     private @Nullable List<Runnable> held = new ArrayList<>();
 
-    /** @param server the server at which the application logs in; null if the database has none */
-    public EngineCalls(Engine engine, Calls calls, Failover failover, @Nullable ServerAddress server) {
+    /**
+     * @param server the server at which the application logs in; null if the database has none
+     * @param transports null if the host can only dial servers
+     */
+    public EngineCalls(
+            Engine engine,
+            Calls calls,
+            @Nullable ServerAddress server,
+            @Nullable Transports transports,
+            Failover failover) {
         this.calls = calls;
-        this.store = new StoreCalls(engine, failover);
+        TransportCalls transportCalls = new TransportCalls(engine, transports);
+        this.store = new StoreCalls(engine, failover, transportCalls::reconcile);
         store.register(calls);
         new SubscriptionCalls(engine).register(calls);
         new AttachmentCalls(engine).register(calls);
@@ -27,7 +37,8 @@ public final class EngineCalls {
         new ConnectionRequests(engine).register(calls);
         new SmallPeerInfoCalls(engine.database()).register(calls);
         new StorageCalls(engine.host().machine(), engine.env().offload()).register(calls);
-        new SyncCalls(engine, failover, server).register(calls);
+        new SyncCalls(engine, failover, server, transports).register(calls);
+        transportCalls.register(calls);
         if (server != null) {
             engine.database().sync().deliveries().expectServer();
             engine.logins().expect(server);

@@ -5,9 +5,11 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.sync.PresenceJson;
+import io.ibid.runtime.threshold.SdkThreshold;
 import io.ibid.runtime.version.Release;
 
 /**
@@ -16,6 +18,7 @@ import io.ibid.runtime.version.Release;
  */
 final class PresenceCalls {
     private final Database database;
+    private final EngineHost host;
     private final String os;
     private final Mirror graph = new Mirror(this::graph);
     private String name;
@@ -23,7 +26,8 @@ final class PresenceCalls {
 
     PresenceCalls(Engine engine) {
         this.database = engine.database();
-        Machine machine = engine.host().machine();
+        this.host = engine.host();
+        Machine machine = host.machine();
         this.os = machine.os();
         this.name = DeviceName.shortened(machine.name());
     }
@@ -38,9 +42,11 @@ final class PresenceCalls {
             name = DeviceName.shortened(watch.text("value"));
             introduce();
         });
-        calls.register("presence.checkMetadata", request -> request.reply(Value.of(MetadataArgument.of(request))));
+        calls.register(
+                "presence.checkMetadata",
+                request -> request.reply(Value.of(MetadataArgument.of(request, SdkThreshold.APP_PEER_METADATA_BYTES))));
         calls.register("presence.metadata", watch -> {
-            metadata = MetadataArgument.of(watch);
+            metadata = MetadataArgument.of(watch, SdkThreshold.APP_PEER_METADATA_BYTES);
             introduce();
         });
         database.presence().whenChanged(graph::refresh);
@@ -66,6 +72,8 @@ final class PresenceCalls {
         return Value.of(PresenceJson.graph(
                 self,
                 PresenceJson.others(
-                        mesh, peer -> Value.Struct.EMPTY, database.clock().wallMs())));
+                        mesh,
+                        host.syncState().identityMetadata(),
+                        database.clock().wallMs())));
     }
 }

@@ -4,6 +4,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.threshold.SdkThreshold;
 
 /**
  * The calls that control the application's part of this device's report to servers. The metadata is kept in the local
@@ -32,8 +33,11 @@ final class SmallPeerInfoCalls {
     }
 
     private void setMetadata(Call request) {
-        LocalState.Update update =
-                new LocalState.Update().put(NAMESPACE, METADATA, Value.of(MetadataArgument.of(request)));
+        LocalState.Update update = new LocalState.Update()
+                .put(
+                        NAMESPACE,
+                        METADATA,
+                        Value.of(MetadataArgument.of(request, SdkThreshold.APP_SMALL_PEER_INFO_BYTES)));
         database.localState().update(update, failure -> {
             if (failure == null) {
                 apply();

@@ -34,13 +34,16 @@ final class StoreCalls {
     private final Database database;
     private final Offload offload;
     private final Failover failover;
+    private final Runnable onParametersChanged;
     private final StatementWarnings warnings = new StatementWarnings();
     private final CallOrder order;
     private final Writes writes;
     private final TransactionCalls transactions;
     private final ObserverCalls observers;
 
-    StoreCalls(Engine engine, Failover failover) {
+    /** @param onParametersChanged runs on the loop, after the core has applied an ALTER SYSTEM */
+    StoreCalls(Engine engine, Failover failover, Runnable onParametersChanged) {
+        this.onParametersChanged = onParametersChanged;
         this.engine = engine;
         this.database = engine.database();
         this.offload = engine.env().offload();
@@ -166,7 +169,8 @@ final class StoreCalls {
                 call, database.parameters(), settings -> replyOf(call, run, () -> run.configure(settings)));
         run.finish();
         if (run.kind() == StatementKind.ALTER_SYSTEM) {
-            engine.onParametersChanged();
+            database.parametersChanged();
+            onParametersChanged.run();
         }
         Replies.send(call, reply);
     }

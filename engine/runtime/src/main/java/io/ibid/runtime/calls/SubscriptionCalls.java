@@ -39,7 +39,7 @@ final class SubscriptionCalls {
 
     private void watchArrival(Call watch) {
         long commit = watch.integer("commit");
-        String peerKey = watch.arguments().get("peerKey") instanceof Value.Text(String key) ? key : null;
+        String peerKey = watch.optionalText("peerKey");
         PolledWatch.start(watch, timers, ARRIVAL_POLL_MS, () -> Value.of(acknowledgements.has(commit, peerKey)));
     }
 

@@ -8,8 +8,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.sync.Dialling;
+import io.ibid.runtime.sync.Transports;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,19 +32,24 @@ final class SyncCalls {
     private final Dialling dialling;
     private final Failover failover;
     private final @Nullable ServerAddress server;
+    private final @Nullable Transports transports;
     private final List<Call> starts = new ArrayList<>();
 
     /** The further addresses of each client. */
     private final Map<Call, List<String>> configurations = new LinkedHashMap<>();
 
-    /** @param server null if the database has none */
-    SyncCalls(Engine engine, Failover failover, @Nullable ServerAddress server) {
+    /**
+     * @param server null if the database has none
+     * @param transports null if the host can only dial servers
+     */
+    SyncCalls(Engine engine, Failover failover, @Nullable ServerAddress server, @Nullable Transports transports) {
         this.timers = engine.env().timers();
         this.database = engine.database();
         this.logins = engine.logins();
         this.dialling = engine.dialling();
         this.failover = failover;
         this.server = server;
+        this.transports = transports;
     }
 
     void register(Calls calls) {
@@ -83,26 +90,14 @@ final class SyncCalls {
 
     /** The addresses of all clients add up. For the other settings, the last change counts. */
     private void configure(Call call) {
-        List<String> addresses = strings(call, "tcpServers");
-        if (addresses.stream().anyMatch(ServerAddress::isUrl)) {
-            throw new IbidException(ErrorCode.VALIDATION, "`tcpServers` must hold host:port; a URL belongs in `urls`");
-        }
-        long routingHint = optionalInteger(call, "routingHint");
-        long syncGroup = optionalInteger(call, "syncGroup");
-        long retryIntervalMs = optionalInteger(call, "retryIntervalMs");
-        for (String url : strings(call, "urls")) {
-            try {
-                ServerAddress further = ServerAddress.parse(url);
-                database.sync().deliveries().expectServer();
-                if (!further.equals(server)) {
-                    logins.useAsGuest(further);
-                    addresses.add(further.toString());
-                }
-            } catch (IbidException invalid) {
-                LOG.warn("Cannot apply part of the transport configuration: {}", invalid.getMessage());
-                call.emit(Value.of(String.valueOf(invalid.getMessage())));
-            }
-        }
+        List<String> tcpServers = call.texts("tcpServers");
+        List<String> urls = call.texts("urls");
+        long routingHint = call.integer("routingHint", 0);
+        long syncGroup = call.integer("syncGroup", 0);
+        long retryIntervalMs = call.integer("retryIntervalMs", 0);
+        List<String> addresses = new ArrayList<>();
+        tcpServers.forEach(address -> reportingFailure(call, () -> addPeer(address, addresses)));
+        urls.forEach(url -> reportingFailure(call, () -> addServer(url, addresses)));
         logins.setRoutingHint(routingHint);
         database.setSyncGroup(syncGroup);
         database.sync().setRetryIntervalMs(retryIntervalMs);
@@ -114,21 +109,33 @@ final class SyncCalls {
         redial();
     }
 
-    /** Returns an empty list if the argument is absent. */
-    private static List<String> strings(Call call, String name) {
-        List<String> strings = new ArrayList<>();
-        Value argument = call.arguments().get(name);
-        if (argument instanceof Value.Array(List<Value> elements)
-                && elements.stream().allMatch(Value.Text.class::isInstance)) {
-            elements.forEach(element -> strings.add(((Value.Text) element).value()));
-        } else if (!argument.equals(Value.MISSING)) {
-            throw new IbidException(ErrorCode.VALIDATION, "`" + name + "` must be an array of strings");
+    private void addPeer(String address, List<String> addresses) {
+        if (transports == null) {
+            throw new IbidException(
+                    ErrorCode.SDK_UNSUPPORTED,
+                    "This platform cannot dial " + Excerpt.of(address) + " by TCP; it syncs through a server only");
         }
-        return strings;
+        addresses.add(transports.checkedAddress(address));
+        database.sync().deliveries().expectRemotePeer();
     }
 
-    private static long optionalInteger(Call call, String name) {
-        return call.arguments().get(name).equals(Value.MISSING) ? 0 : call.integer(name);
+    private void addServer(String url, List<String> addresses) {
+        ServerAddress further = ServerAddress.parse(url);
+        database.sync().deliveries().expectServer();
+        if (!further.equals(server)) {
+            logins.useAsGuest(further);
+            addresses.add(further.toString());
+        }
+    }
+
+    /** An address that cannot be used is an event of the watch, and the other addresses still take effect. */
+    private static void reportingFailure(Call watch, Runnable addAddress) {
+        try {
+            addAddress.run();
+        } catch (IbidException invalid) {
+            LOG.warn("Cannot apply part of the transport configuration: {}", invalid.getMessage());
+            watch.emit(Value.of(String.valueOf(invalid.getMessage())));
+        }
     }
 
     private void redial() {

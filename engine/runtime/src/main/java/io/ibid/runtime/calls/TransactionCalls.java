@@ -87,8 +87,7 @@ final class TransactionCalls {
 
     /** Replies with the token. A read-write transaction replies once it holds the write lock. */
     void begin(Call call) {
-        TransactionOptions options = new TransactionOptions(
-                call.flag("isReadOnly"), call.arguments().get("hint") instanceof Value.Text hint ? hint.value() : null);
+        TransactionOptions options = new TransactionOptions(call.flag("isReadOnly"), call.optionalText("hint"));
         Key key = new Key(call.client(), env.randomness().below(1L << 53));
         if (options.readOnly()) {
             order.afterWrites(call, () -> beginReading(call, key, options.who()));

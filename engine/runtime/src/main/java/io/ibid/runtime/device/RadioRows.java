@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The rows about radios in {@code system:transports_info}. */
-final class RadioRows {
+public final class RadioRows {
     private RadioRows() {}
 
     static List<Value.Struct> of(List<RadioStatus> radios) {
@@ -24,24 +24,27 @@ final class RadioRows {
     }
 
     private static Value.Struct row(RadioStatus radio) {
+        return ComputedCollection.row(radio.kind().transport(), describe(radio));
+    }
+
+    /** Returns the value of a radio's row. */
+    public static Value describe(RadioStatus radio) {
         ConnectionFailure failure = radio.lastDialFailure();
         List<Value> problems = radio.problems().stream()
                 .map(Radio.Problem::cause)
                 .<Value>map(Value::of)
                 .toList();
-        return ComputedCollection.row(
-                radio.kind().transport(),
-                Value.Struct.builder()
-                        .put("state", Value.of(radio.state().name().toLowerCase(Locale.ROOT)))
-                        .put("problems", new Value.Array(problems))
-                        .put("heard", describe(radio.heard()))
-                        .put("lost", describe(radio.lost()))
-                        .put("strangers", Value.of(radio.strangers()))
-                        .put("last_error", failure == null ? Value.NULL : Value.of(failure.text()))
-                        .build());
+        return Value.Struct.builder()
+                .put("state", Value.of(radio.state().name().toLowerCase(Locale.ROOT)))
+                .put("problems", new Value.Array(problems))
+                .put("heard", sightings(radio.heard()))
+                .put("lost", sightings(radio.lost()))
+                .put("strangers", Value.of(radio.strangers()))
+                .put("last_error", failure == null ? Value.NULL : Value.of(failure.text()))
+                .build();
     }
 
-    private static Value describe(List<RadioStatus.Sighting> sightings) {
+    private static Value sightings(List<RadioStatus.Sighting> sightings) {
         return new Value.Array(sightings.stream()
                 .<Value>map(sighting -> Value.Struct.builder()
                         .put("address", Value.of(sighting.address()))

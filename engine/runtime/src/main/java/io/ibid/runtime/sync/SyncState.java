@@ -1,8 +1,11 @@
 package io.ibid.runtime.sync;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.value.Value;
 import io.ibid.runtime.radio.RadioStatus;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What the system collections report about a peer's sync and its transports. */
@@ -20,4 +23,9 @@ public interface SyncState {
     LanStatus lanStatus();
 
     List<RadioStatus> radioStatuses();
+
+    /** Returns the identity metadata that each directly connected peer has proved in its TLS handshake. Does not block. */
+    default Function<PeerKey, Value.Struct> identityMetadata() {
+        return peer -> Value.Struct.EMPTY;
+    }
 }

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -49,13 +51,27 @@ public final class LogRouter implements Logs.Sink {
     private final ThreadPoolExecutor callbacks = newSerialExecutor("ibid-log");
     private final ThreadPoolExecutor mainThreadWriter = newSerialExecutor("ibid-log-of-main");
     private final Semaphore mainThreadLines = new Semaphore(LOG_CALLBACK_QUEUE_LINES.intValue());
+    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
     private volatile @Nullable LogFiles current;
     private volatile @Nullable Callback callback;
     private volatile @Nullable Path textFile;
     private volatile Level minimum = Level.INFO;
     private volatile boolean enabled = true;
 
+    private record Watcher(Level minimum, BiConsumer<Level, String> listener) {
+        boolean wants(Level level) {
+            return level.toInt() >= minimum.toInt();
+        }
+    }
+
     private LogRouter() {}
+
+    /** Implements {@link io.ibid.runtime.calls.LogCalls.Source}. The minimum level does not apply to its listeners. */
+    public Runnable watch(boolean isVerbose, BiConsumer<Level, String> listener) {
+        Watcher watcher = new Watcher(isVerbose ? Level.TRACE : Level.DEBUG, listener);
+        watchers.add(watcher);
+        return () -> watchers.remove(watcher);
+    }
 
     private static ThreadPoolExecutor newSerialExecutor(String name) {
         ThreadPoolExecutor executor =
@@ -86,7 +102,9 @@ public final class LogRouter implements Logs.Sink {
 
     @Override
     public boolean isEnabled(String logger, Level level) {
-        return passes(level) || current != null && level.toInt() >= Level.DEBUG.toInt();
+        return passes(level)
+                || (current != null && level.toInt() >= Level.DEBUG.toInt())
+                || (!watchers.isEmpty() && watchers.stream().anyMatch(watcher -> watcher.wants(level)));
     }
 
     private boolean passes(Level level) {
@@ -112,6 +130,11 @@ public final class LogRouter implements Logs.Sink {
     private void write(LogLine line, @Nullable LogFiles open, boolean passes) {
         if (open != null && line.level().toInt() >= Level.DEBUG.toInt()) {
             open.append(line.json());
+        }
+        for (Watcher watcher : watchers) {
+            if (watcher.wants(line.level())) {
+                watcher.listener().accept(line.level(), line.messageWithFailure());
+            }
         }
         if (passes) {
             tell(line);

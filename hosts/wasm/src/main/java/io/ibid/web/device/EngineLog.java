@@ -5,11 +5,9 @@ import static io.ibid.runtime.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
-import io.ibid.peer.logging.LogCollection;
-import io.ibid.runtime.calls.Call;
-import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.logging.LogLine;
+import io.ibid.runtime.logging.LogRows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +20,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -32,29 +31,25 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     private static final int LINE_OVERHEAD_BYTES = 128;
 
     private final Deque<LogLine> latest = new ArrayDeque<>();
-    private final Set<Call> watches = new LinkedHashSet<>();
-    private final Set<Call> verboseWatches = new LinkedHashSet<>();
+    private final Set<BiConsumer<Level, String>> watches = new LinkedHashSet<>();
+    private final Set<BiConsumer<Level, String>> verboseWatches = new LinkedHashSet<>();
     private long latestBytes;
     private boolean wasObserved;
 
-    public void register(Calls calls) {
-        calls.register("log.observe", this::observe);
-    }
-
-    /** The first watch also gets the lines from the opening of the database. */
-    private void observe(Call watch) {
+    /** Implements {@link io.ibid.runtime.calls.LogCalls.Source}. The first listener also gets the lines from the opening of the database. */
+    public Runnable watch(boolean isVerbose, BiConsumer<Level, String> listener) {
         if (!wasObserved) {
             wasObserved = true;
-            latest.forEach(line -> send(watch, line.level(), line.message()));
+            latest.forEach(line -> listener.accept(line.level(), line.message()));
         }
-        watches.add(watch);
-        if (watch.flag("isVerbose")) {
-            verboseWatches.add(watch);
+        watches.add(listener);
+        if (isVerbose) {
+            verboseWatches.add(listener);
         }
-        watch.onCancel(() -> {
-            watches.remove(watch);
-            verboseWatches.remove(watch);
-        });
+        return () -> {
+            watches.remove(listener);
+            verboseWatches.remove(listener);
+        };
     }
 
     @Override
@@ -66,10 +61,10 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     public void log(String logger, Level level, String message, @Nullable Throwable failure) {
         String text = failure == null ? message : message + ": " + failure;
         if (level == Level.TRACE) {
-            verboseWatches.forEach(watch -> send(watch, level, text));
+            verboseWatches.forEach(watch -> watch.accept(level, text));
         } else {
             keep(new LogLine(Instant.now().atOffset(ZoneOffset.UTC), level, logger, Excerpt.of(text), null));
-            watches.forEach(watch -> send(watch, level, text));
+            watches.forEach(watch -> watch.accept(level, text));
         }
     }
 
@@ -85,25 +80,14 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
         return LINE_OVERHEAD_BYTES + line.message().length();
     }
 
-    private static void send(Call watch, Level level, String message) {
-        String name = switch (level) {
-            case ERROR -> "Error";
-            case WARN -> "Warning";
-            case INFO -> "Info";
-            case DEBUG -> "Debug";
-            case TRACE -> "Verbose";
-        };
-        watch.emit(Value.Struct.EMPTY.with("level", Value.of(name)).with("message", Value.of(message)));
-    }
-
     @Override
     public String name() {
-        return LogCollection.NAME;
+        return LogLine.COLLECTION;
     }
 
     @Override
     public List<Value.Struct> rows() {
-        return LogCollection.rowsOf(latest.stream().map(LogLine::json).toList());
+        return LogRows.of(latest.stream().map(LogLine::json).toList());
     }
 
     /** The latest lines, as gzip of JSON lines. */

@@ -2,8 +2,8 @@ package io.ibid.web.js;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.Cbor;
-import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.web.WasmHost;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.disk.VolumeDeletion;
@@ -17,7 +17,7 @@ import org.teavm.jso.typedarrays.Uint8Array;
  * The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order.
  */
 public final class Main {
-    private record Running(Calls calls, WasmHost engine) {}
+    private record Running(Calls calls, WasmHost host) {}
 
     private static @Nullable Running running;
 
@@ -30,7 +30,7 @@ public final class Main {
         Calls calls = new Calls(
                 (client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)));
         try {
-            Value.Struct options = (Value.Struct) Cbor.decodeAny(JsBytes.toJava(optionsCbor));
+            OpenOptions options = OpenOptions.decode(JsBytes.toJava(optionsCbor));
             running = new Running(
                     calls,
                     new WasmHost(
@@ -84,14 +84,14 @@ public final class Main {
         if (running == null) {
             done.run();
         }
-        post(open -> open.engine().close(() -> done.run()));
+        post(open -> open.host().close(() -> done.run()));
         running = null;
     }
 
     private static void post(Consumer<Running> task) {
         Running open = running;
         if (open != null) {
-            open.engine().post(() -> task.accept(open));
+            open.host().post(() -> task.accept(open));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.web.tabs;
 
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -26,18 +27,20 @@ public final class LastLogout {
     private static final Logger LOG = Logs.of(LastLogout.class);
 
     private final LoginStore store;
+    private final Clock clock;
     private final long openedAtMs;
     private long logoutMs;
 
-    public LastLogout(LoginStore store, long openedAtMs) {
+    public LastLogout(LoginStore store, Clock clock) {
+        this.clock = clock;
         this.store = store;
-        this.openedAtMs = openedAtMs;
+        this.openedAtMs = clock.wallMs();
         byte[] stored = store.read();
         logoutMs = stored == null ? 0 : new ByteReader(stored).fixed64();
     }
 
     long startDelayMs(Call start) {
-        return start.integer("sinceMs") < openedAtMs ? TAKEOVER_MS : 0;
+        return start.integer("sinceMs", openedAtMs) < openedAtMs ? TAKEOVER_MS : 0;
     }
 
     long logoutMs() {
@@ -57,7 +60,7 @@ public final class LastLogout {
     }
 
     void onLogout(Call logout) {
-        logoutMs = logout.integer("sinceMs");
+        logoutMs = logout.integer("sinceMs", clock.wallMs());
     }
 
     void saveLogout() {

@@ -48,7 +48,7 @@ public final class TabFailover implements Failover {
     private @Nullable Published decidedOn;
 
     public TabFailover(Engine engine, LoginStore logoutStore) {
-        this.lastLogout = new LastLogout(logoutStore, engine.env().clock().wallMs());
+        this.lastLogout = new LastLogout(logoutStore, engine.env().clock());
         this.database = engine.database();
         this.offload = engine.env().offload();
         this.settings = new SharedSettings(database, engine.env().clock());

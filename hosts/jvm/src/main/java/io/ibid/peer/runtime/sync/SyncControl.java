@@ -5,6 +5,7 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.Candidate;
+import io.ibid.core.query.plan.Plan;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
@@ -35,6 +36,7 @@ import io.ibid.runtime.sync.ConnectionQuestion;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.LanStatus;
 import io.ibid.runtime.sync.SyncState;
+import io.ibid.runtime.sync.Transports;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -53,7 +55,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
-public final class SyncControl implements SyncState {
+public final class SyncControl implements SyncState, Transports {
     /**
      * STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait
      * for it.
@@ -208,6 +210,7 @@ public final class SyncControl implements SyncState {
     }
 
     /** A snapshot of {@link #identityMetadata(PeerKey)}, for looking up many peers. Any thread. */
+    @Override
     public Function<PeerKey, Value.Struct> identityMetadata() {
         return transport.identityMetadata();
     }
@@ -302,22 +305,65 @@ public final class SyncControl implements SyncState {
         if (phase != Phase.ACTIVE) {
             return;
         }
-        for (String address : List.copyOf(listeners.keySet())) {
-            if (!listen.contains(address)) {
-                close(address);
-            }
-        }
-        for (String address : listen) {
-            if (!listeners.containsKey(address)) {
-                trying(() -> open(address), failed);
-            }
-        }
+        listenOn(listen).values().forEach(failed);
         List<String> addresses = new ArrayList<>();
         for (String address : connect) {
             trying(() -> addresses.addAll(normalized(List.of(address))), failed);
         }
         configure(addresses);
         dial();
+    }
+
+    /** Opens and closes ports until they match the list, and returns the failures by address. */
+    private Map<String, RuntimeException> listenOn(List<String> listen) {
+        for (String address : List.copyOf(listeners.keySet())) {
+            if (!listen.contains(address)) {
+                close(address);
+            }
+        }
+        Map<String, RuntimeException> failures = new LinkedHashMap<>();
+        for (String address : listen) {
+            if (!listeners.containsKey(address)) {
+                trying(() -> open(address), failure -> failures.put(address, failure));
+            }
+        }
+        return failures;
+    }
+
+    /** The calls use this method in place of {@link #start}, {@link #change} and {@link #stop}, and dial by themselves. */
+    @Override
+    public synchronized Ports apply(Plan plan) {
+        if (phase == Phase.CLOSED) {
+            throw closedError.get();
+        }
+        Map<String, RuntimeException> failures = listenOn(plan.isActive() ? plan.listen() : List.of());
+        if (!plan.isActive() && phase == Phase.ACTIVE) {
+            phase = Phase.STOPPED;
+            lan.stop();
+            radios.values().forEach(RadioTransport::stop);
+        }
+        lan.configure(plan.usesMdns() ? LanMode.MDNS : LanMode.LISTED_PEERS, plan.syncGroup());
+        radios.keySet().forEach(kind -> setRadioEnabled(kind, plan.radios().contains(kind)));
+        if (plan.isActive() && phase == Phase.STOPPED) {
+            phase = Phase.ACTIVE;
+            lan.start();
+            radios.values().forEach(RadioTransport::start);
+            onStart.run();
+        }
+        Map<String, String> bound = new LinkedHashMap<>();
+        listeners.forEach(
+                (address, listener) -> bound.put(address, listener.address().toString()));
+        return new Ports(bound, failures);
+    }
+
+    @Override
+    public String checkedAddress(String address) {
+        return PeerAddress.parse(address).toString();
+    }
+
+    @Override
+    public void restartDiscovery() {
+        lan.restartDiscovery();
     }
 
     private void configure(List<String> addresses) {
@@ -465,8 +511,8 @@ public final class SyncControl implements SyncState {
     @Override
     public synchronized @Nullable SyncFacts facts() {
         AtomicReference<@Nullable SyncFacts> facts = new AtomicReference<>();
-        if (phase == Phase.ACTIVE) {
-            onLoop(() -> facts.set(database.sync().facts()));
+        if (phase != Phase.CLOSED && dialling.isActive()) {
+            onLoop(() -> facts.set(dialling.isActive() ? database.sync().facts() : null));
         }
         return facts.get();
     }

@@ -1,0 +1,216 @@
+package io.ibid.peer.calls;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Parameters;
+import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.peer.logging.LogRotation;
+import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.platform.Threads;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.calls.Failover;
+import io.ibid.runtime.calls.LogCalls;
+import io.ibid.runtime.calls.OpenOptions;
+import io.ibid.runtime.encryption.EncryptionKey;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.Thrown;
+import io.ibid.runtime.threshold.SdkThreshold;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One open database that is used through calls alone. It has the same five functions as the Wasm module: {@link #open},
+ * {@link #call}, {@link #cancel}, {@link #disconnect} and {@link #close}. Any thread may call them, also from the callback.
+ * Only {@code open} blocks; the others take effect in the order in which they were called.
+ */
+public final class CallHost {
+    private static final Logger LOG = Logs.of(CallHost.class);
+
+    private final OpenDatabase database;
+    private final Executor loop;
+    private final Calls.Outbox callback;
+    private final Calls calls = new Calls(this::post);
+    private final EngineCalls engineCalls;
+    private final AtomicBoolean hasCallbackFailed = new AtomicBoolean();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Whether the calls have been cancelled for good. Loop only. */
+    private boolean hasEnded;
+
+    /**
+     * Opens or creates a database, and salvages it if it is damaged. Installs the log of the process, unless it is installed.
+     *
+     * @param optionsCbor see {@link OpenOptions}
+     * @param callback receives all replies, errors and events. It runs on the engine's threads, possibly on several at once,
+     *     and must not block. The messages of one call arrive in order
+     * @throws IbidException which {@link Calls#describe} encodes for the client
+     */
+    public static CallHost open(byte[] optionsCbor, Calls.Outbox callback) {
+        Logs.install(LogRouter.INSTANCE);
+        OpenOptions options = OpenOptions.decode(optionsCbor);
+        ServerAddress server = options.server();
+        String caFile = options.serverCaFile();
+        TrustedCertificates trust = caFile == null ? null : TrustedCertificates.read(pathOf("serverCaFile", caFile));
+        OpenDatabase database = OpenDatabase.openDevice(databaseOptions(options));
+        try {
+            if (trust != null) {
+                database.sync().trustServers(trust);
+            }
+            LogRouter.INSTANCE.open(
+                    logFolder(database), () -> LogRotation.of(database.parameters()), database.cipher());
+            return new CallHost(database, server, callback);
+        } catch (RuntimeException | Error e) {
+            close(database);
+            throw e;
+        }
+    }
+
+    private static DatabaseOptions databaseOptions(OpenOptions options) {
+        String sharedKey = options.sharedKey();
+        byte[] encryptionKey = options.encryptionKey();
+        // This also rejects an invalid parameter, before the directory is created.
+        Parameters.warnings(options.systemParameters()).forEach(LOG::warn);
+        return DatabaseOptions.peer(pathOf("directory", options.directory()), options.databaseId())
+                .sharing(sharedKey == null ? null : SharedKey.parse(sharedKey))
+                .encryptedWith(encryptionKey == null ? null : new EncryptionKey(JcaProvider.INSTANCE, encryptionKey))
+                .withParameters(options.systemParameters());
+    }
+
+    private static Path pathOf(String option, String text) {
+        if (text.isEmpty() || text.indexOf(0) >= 0) {
+            throw new IbidException(ErrorCode.VALIDATION, "`" + option + "` must be a path");
+        }
+        return Path.of(text).toAbsolutePath().normalize();
+    }
+
+    private static Path logFolder(OpenDatabase database) {
+        return database.directory().resolve(LogRouter.FOLDER);
+    }
+
+    private CallHost(OpenDatabase database, @Nullable ServerAddress server, Calls.Outbox callback) {
+        this.database = database;
+        this.callback = callback;
+        Engine engine = database.engine();
+        this.loop = engine.loop();
+        CompletableFuture<EngineCalls> registered = CompletableFuture.supplyAsync(() -> register(engine, server), loop);
+        try {
+            this.engineCalls = registered.join();
+        } catch (CompletionException e) {
+            throw Thrown.again(Objects.requireNonNull(e.getCause()));
+        }
+    }
+
+    private EngineCalls register(Engine engine, @Nullable ServerAddress server) {
+        new LogCalls(LogRouter.INSTANCE::watch).register(calls);
+        return new EngineCalls(engine, calls, server, database.sync(), Failover.NONE);
+    }
+
+    /** Starts a request or a watch. The caller may reuse the array afterwards. */
+    public void call(String client, long id, String method, byte[] argumentsCbor) {
+        byte[] arguments = argumentsCbor.clone();
+        submit(() -> calls.start(client, id, method, arguments));
+    }
+
+    /** Ends a watch, or drops the answer to a request. An unknown id is ignored. */
+    public void cancel(String client, long id) {
+        submit(() -> calls.cancel(client, id));
+    }
+
+    /** Cancels the calls of a client, and rolls back its transactions. */
+    public void disconnect(String client) {
+        submit(() -> calls.disconnect(client));
+    }
+
+    private void submit(Runnable task) {
+        if (!isClosing.get()) {
+            onLoop(task);
+        }
+    }
+
+    private void onLoop(Runnable task) {
+        loop.execute(() -> engineCalls.whenReady(() -> {
+            if (!hasEnded) {
+                task.run();
+            }
+        }));
+    }
+
+    /**
+     * Closes the database. Calls that have no answer by then get none, and later calls are ignored. Idempotent.
+     *
+     * @param done runs on any thread, once the directory is unlocked and the callback has run for the last time
+     */
+    public void close(Runnable done) {
+        if (isClosing.compareAndSet(false, true)) {
+            Threads.daemon("ibid-" + database.databaseId() + "-close", this::drainAndClose)
+                    .start();
+        }
+        CompletableFuture<Void> unused = closed.thenRun(done).exceptionally(failure -> {
+            LOG.error("The callback for the closing of the database {} has failed", database.databaseId(), failure);
+            return null;
+        });
+    }
+
+    private void drainAndClose() {
+        CountDownLatch drained = new CountDownLatch(1);
+        onLoop(() -> {
+            hasEnded = true;
+            engineCalls.close(drained::countDown);
+        });
+        try {
+            if (!drained.await(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("Closing the database {} cancels the writes that are still running", database.databaseId());
+            }
+            close(database);
+        } catch (InterruptedException | RuntimeException e) {
+            LOG.error("Closing the database {} failed", database.databaseId(), e);
+        } finally {
+            closed.complete(null);
+        }
+    }
+
+    private static void close(OpenDatabase database) {
+        try {
+            LogRouter.INSTANCE.close(logFolder(database));
+        } finally {
+            database.close();
+        }
+    }
+
+    /** A failure of the callback must not reach the loop, which would take it for a broken invariant. */
+    private void post(String client, long id, Calls.Kind kind, byte[] cbor) {
+        try {
+            callback.post(client, id, kind, cbor);
+        } catch (RuntimeException | Error e) {
+            // The line may be sent to the callback, so logging each failure would never end.
+            if (!hasCallbackFailed.getAndSet(true)) {
+                LOG.error(
+                        "The callback of the database {} has failed, and its message is lost",
+                        database.databaseId(),
+                        e);
+            }
+        }
+    }
+
+    /** Returns the names of the calls that this host has. */
+    public SortedSet<String> callNames() {
+        return calls.names();
+    }
+}
