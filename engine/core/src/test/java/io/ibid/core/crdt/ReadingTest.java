@@ -156,7 +156,7 @@ class ReadingTest {
     }
 
     @Test
-    void old_removals_are_forgotten_and_beyond_a_number_the_oldest() {
+    void expired_removals_are_purged_and_so_are_the_oldest_beyond_the_limit() {
         long hour = 3_600_000;
         Edit edit = document.edit(new Dot(1, A));
         edit.insert(false);

@@ -237,7 +237,7 @@ class CheckTest {
     }
 
     @Test
-    void a_change_that_says_evicted_of_a_document_that_is_here_is_named() {
+    void an_eviction_entry_for_a_stored_document_is_reported() {
         expectPut("changes", change("theirs"), new ChangeValue(true, 0).encode(), "but the document exists");
         expect(
                 "changes",

@@ -41,7 +41,7 @@ class EvictionTest {
     }
 
     @Test
-    void an_eviction_is_told_to_those_who_do_not_know_it_even_when_the_document_is_back() {
+    void an_eviction_is_reported_to_remote_peers_even_after_the_document_is_back() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
             store.upsert("{\"_id\":\"y\"}");
@@ -122,7 +122,7 @@ class EvictionTest {
     }
 
     @Test
-    void a_stub_goes_when_everything_that_was_forgotten_is_back() {
+    void a_stub_is_removed_when_all_evicted_events_are_back() {
         try (TestStore store = new TestStore(1);
                 TestStore lagging = new TestStore(2);
                 TestStore current = new TestStore(3)) {
@@ -162,7 +162,7 @@ class EvictionTest {
      * not have, and the two replicas never converge.
      */
     @Test
-    void forgetting_and_writing_again_loses_nothing_and_under_the_old_actor_it_would() {
+    void evicting_and_writing_again_loses_data_only_under_the_old_actor() {
         assertThat(twoLives()).hasSize(2).containsOnly("{\"_id\":\"x\",\"a\":1,\"b\":1,\"n\":11}");
         try (Tuning.Scope broken = Ablation.AMNESIA.install()) {
             assertThat(twoLives()).allMatch(document -> document.contains("\"n\":10"));
@@ -211,7 +211,7 @@ class EvictionTest {
     }
 
     @Test
-    void what_was_written_and_forgotten_in_one_transaction_leaves_nothing() {
+    void a_document_written_and_evicted_in_one_transaction_leaves_nothing() {
         try (TestStore store = new TestStore(1)) {
             store.transact(tx -> {
                 tx.insert(CARS, struct("{\"_id\":\"x\"}"), Typing.FLEXIBLE, Conflict.FAIL, false);

@@ -155,7 +155,7 @@ class PartsTest {
     }
 
     @Test
-    void the_commit_tells_what_it_touched_and_readers_see_it_only_when_it_is_published() {
+    void a_commit_lists_its_documents_and_readers_see_it_only_when_it_is_published() {
         MemoryStorage storage = filled();
         try (Store store = open(storage)) {
             store.limitBatches(SMALL);

@@ -120,7 +120,7 @@ class ReaperTest {
     }
 
     @Test
-    void a_store_that_forgot_its_own_tombstone_writes_the_document_under_a_new_actor() {
+    void a_store_that_purged_its_own_tombstone_writes_the_document_under_a_new_actor() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"a\":1}");
             store.delete("x");
@@ -151,7 +151,7 @@ class ReaperTest {
     }
 
     @Test
-    void an_eviction_is_forgotten_once_every_remote_peer_was_told() {
+    void an_eviction_is_purged_once_it_was_reported_to_every_remote_peer() {
         try (TestStore author = new TestStore(1);
                 TestStore store = new TestStore(2)) {
             author.upsert("{\"_id\":\"x\"}");

@@ -156,7 +156,7 @@ class RetainedDocumentsTest {
     }
 
     @Test
-    void at_the_limit_an_eviction_is_refused_and_a_rolled_back_one_takes_no_room() {
+    void at_the_limit_an_eviction_is_rejected_and_a_rolled_back_one_does_not_count() {
         retainAtMost(2);
         List.of("a", "b", "c").forEach(id -> store.upsert("{\"_id\":\"" + id + "\"}"));
         store.evict("a");

@@ -295,7 +295,7 @@ class StoreTest {
     // ---- system collections
 
     @Test
-    void system_collections_tell_what_there_is() {
+    void system_collections_describe_the_store() {
         try (TestStore store = new TestStore(1)) {
             store.store.register(new SystemCollection() {
                 @Override

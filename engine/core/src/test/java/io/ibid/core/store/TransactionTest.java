@@ -262,7 +262,7 @@ class TransactionTest {
     }
 
     @Test
-    void forgetting_and_writing_again_in_one_transaction_leaves_one_entry_in_the_change_index() {
+    void evicting_and_writing_again_in_one_transaction_leaves_one_entry_in_the_change_index() {
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         store.transact(tx -> {
             tx.evict(CARS, id("x"));

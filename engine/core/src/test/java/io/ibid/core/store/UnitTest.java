@@ -88,7 +88,7 @@ class UnitTest {
     }
 
     @Test
-    void a_small_unit_tells_what_the_change_index_would() {
+    void a_small_unit_lists_the_same_documents_as_the_change_index() {
         sender.upsert("{\"_id\":\"a\",\"v\":1}");
         sender.upsert("{\"_id\":\"known\"}");
         TestUnit.pull(store, TestUnit.since(sender, 0));

@@ -33,7 +33,7 @@ class DamageInBackgroundTest {
     private Path folder;
 
     @Test
-    void writers_are_told_the_damaged_file_and_what_to_do_and_readers_go_on() throws Exception {
+    void writes_fail_with_the_damaged_file_and_a_remedy_while_reads_continue() throws Exception {
         for (int i = 0; i < FILES; i++) {
             try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL)) {
                 storage.write(batch(i));

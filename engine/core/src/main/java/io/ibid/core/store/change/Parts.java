@@ -150,7 +150,7 @@ public final class Parts {
                 Cursor cursor = scan(snapshot)) {
             Metadata.Applying applying = Metadata.applying(snapshot);
             if (applying == null) {
-                throw new AssertionError("no change is under way");
+                throw new AssertionError("no change is in progress");
             }
             Batch batch = new Batch();
             for (int number = applying.written(); number < applying.parts(); number++) {

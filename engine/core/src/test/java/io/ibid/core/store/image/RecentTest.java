@@ -47,7 +47,7 @@ class RecentTest {
     }
 
     @Test
-    void a_large_batch_makes_it_forget_all_since_its_writes_are_not_looked_at() {
+    void a_large_batch_clears_the_cache_instead_of_updating_it() {
         Batch large = new Batch();
         for (int i = 0; i < 1_000; i++) {
             large.put(key("a"), bytes("new" + i));

@@ -70,7 +70,7 @@ record MarkerText(String format, String databaseId, Condition condition) {
             return false;
         }
         if (KNOWN.stream().noneMatch(known -> known.startsWith(format) || differInOneCharacter(known, format))) {
-            return true; // a format that this version does not know, and whose other lines it cannot judge
+            return true; // a format that this version does not know, and whose other lines it cannot check
         }
         // Another number may be a newer format, and only a checksum could distinguish that from damage.
         return hasNoChecksum

@@ -213,7 +213,7 @@ class JournalTest {
     }
 
     @Test
-    void a_block_that_the_disk_has_forgotten_is_missed_by_those_that_were_written_later() throws IOException {
+    void later_blocks_reveal_a_block_that_the_disk_has_lost() throws IOException {
         PowerCutFolder folder = groups(12, 64 << 10);
         byte[] content = folder.content("journal-1.wal").now;
         int used = 12 * Block.BYTES;

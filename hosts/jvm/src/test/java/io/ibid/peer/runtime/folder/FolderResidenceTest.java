@@ -78,7 +78,7 @@ class FolderResidenceTest {
     }
 
     @Test
-    void where_files_have_other_numbers_after_a_start_the_time_of_birth_tells() throws IOException {
+    void the_creation_time_decides_where_inode_numbers_change_after_a_boot() throws IOException {
         FolderResidence residence = new FolderResidence(folder(), "one");
         String[] parts = residence.mark().split(" ", 4);
         assertThat(residence.isAt(String.join(" ", parts[0], parts[1], "77", "one")))
@@ -91,7 +91,7 @@ class FolderResidenceTest {
     }
 
     @Test
-    void a_disk_in_another_machine_is_not_where_machines_can_be_told() throws IOException {
+    void a_disk_in_another_machine_is_detected_if_both_machines_have_an_id() throws IOException {
         String mark = new FolderResidence(folder(), "one").mark();
         assertThat(new FolderResidence(folder(), "one").isAt(mark)).isTrue();
         assertThat(new FolderResidence(folder(), "other").isAt(mark)).isFalse();
