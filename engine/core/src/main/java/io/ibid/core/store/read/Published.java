@@ -2,9 +2,11 @@ package io.ibid.core.store.read;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -21,6 +23,8 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -301,6 +305,45 @@ public final class Published implements AutoCloseable {
         }
         if (left == 0) {
             image.snapshot().close();
+        }
+    }
+
+    /**
+     * The target of a read-only transaction's statements. It serves their reads, and rejects their first write.
+     * Immutable.
+     */
+    private record ReadOnlyTarget(Source source) implements Target {
+
+        @Override
+        public DocumentId insert(
+                String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial) {
+            throw refused();
+        }
+
+        @Override
+        public boolean update(String collection, DocumentId id, List<Modification> modifications, Typing typing) {
+            throw refused();
+        }
+
+        @Override
+        public boolean delete(String collection, DocumentId id) {
+            throw refused();
+        }
+
+        @Override
+        public boolean evict(String collection, DocumentId id) {
+            throw refused();
+        }
+
+        @Override
+        public SystemTarget system() {
+            throw refused();
+        }
+
+        private static IbidException refused() {
+            return new IbidException(
+                    ErrorCode.STORE_TRANSACTION_READ_ONLY,
+                    "A mutating DQL query was attempted using a read-only transaction.");
         }
     }
 }
