@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells attachments what sync and presence know about the delivery of documents. Loop only. */
+/** Gives the attachments the state of document delivery, as sync and presence know it. Confined to the loop. */
 final class BlobDestinations implements Destinations {
     private final boolean isServer;
     private final SyncEngine sync;
@@ -63,8 +63,8 @@ final class BlobDestinations implements Destinations {
     }
 
     /**
-     * Whether the copy's undelivered changes may include the token. It may also carry one that an earlier, delivered
-     * change has added.
+     * Returns whether the copy's undelivered changes may include the token. It may also carry one that an earlier,
+     * delivered change has added.
      */
     private boolean mayHaveAddedToken(Published now, RetainedDocuments.Copy copy, UndeliveredBlobTable.Entry entry) {
         if (!References.of(copy.record()).contains(entry.id())) {
@@ -112,7 +112,8 @@ final class BlobDestinations implements Destinations {
     }
 
     /**
-     * A breadth-first search from the peers that have a server. No path leads through this peer, which is no member.
+     * Runs a breadth-first search from the peers that have a server. No path leads through this peer, which is no
+     * member.
      */
     private static SortedMap<PeerKey, Integer> search(PresenceGraph graph) {
         SortedMap<PeerKey, Integer> found = new TreeMap<>();

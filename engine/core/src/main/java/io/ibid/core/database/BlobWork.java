@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The undelivered contents of attachments, as the status and the waits see them. A server's synced commit stops before
- * the commit that added such a token. It does not stop for a server of an earlier release, which may never report that
- * it has a content. Thread-safe.
+ * The undelivered blobs, as the sync status and the waits for delivery see them. A server's synced commit stops before
+ * the commit that added the token of such a blob. It does not stop for a server of an earlier release, which may never
+ * report that it has a blob. Thread-safe.
  */
 final class BlobWork implements UndeliveredSource {
     private final SyncEngine sync;
@@ -63,7 +63,7 @@ final class BlobWork implements UndeliveredSource {
                 head == null ? 0 : head.length());
     }
 
-    /** A content whose token is undelivered too waits for the reason for which its document does. */
+    /** Returns why a blob is undelivered. If its token is undelivered too, that is the reason of its document. */
     private String reason(Published now, Entry entry) {
         if (isInCopyOfOtherUser(now, entry)) {
             return Undelivered.OTHER_USER;
@@ -92,7 +92,10 @@ final class BlobWork implements UndeliveredSource {
                         && References.of(copy.record()).contains(entry.id()));
     }
 
-    /** Damaged contents, and those of earlier users, hold back only their own commits. */
+    /**
+     * Returns the commit up to which all blobs are delivered. Damaged blobs, and those of earlier users, hold back only
+     * their own commits.
+     */
     @Override
     public long syncedUpTo(Published now, boolean isServer) {
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());

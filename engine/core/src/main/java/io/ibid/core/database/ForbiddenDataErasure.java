@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Erases evicted documents that this device's login may not read from the files, and deletes the contents of such
- * copies. Stateless.
+ * Erases evicted documents that this device's login may not read from the files, and deletes the blobs of such copies.
+ * Stateless.
  */
 final class ForbiddenDataErasure {
     /** The tables besides the documents' own that may have held their values. */
@@ -25,7 +25,10 @@ final class ForbiddenDataErasure {
 
     private ForbiddenDataErasure() {}
 
-    /** The release of a retained copy counts as an eviction too. */
+    /**
+     * Visits the evicted documents that the login may not read. The release of a retained copy counts as an eviction
+     * too.
+     */
     private static void forEachForbidden(Commit commit, Permissions login, Consumer<DocumentKey> action) {
         if (!commit.evicts() || commit.collections().stream().allMatch(login::mayReadAll)) {
             return;
@@ -40,7 +43,7 @@ final class ForbiddenDataErasure {
         }
     }
 
-    /** Loop, when the commit is published. */
+    /** Discards the blobs of forbidden documents. Runs on the loop when the commit is published. */
     static void discardContents(Commit commit, Permissions login, Attachments attachments) {
         forEachForbidden(
                 commit,
@@ -49,7 +52,10 @@ final class ForbiddenDataErasure {
                         .forEach(attachments::discard));
     }
 
-    /** Lock holder, so that the request is durable before the commit is acknowledged. */
+    /**
+     * Requests the erasure. Runs under the write lock, so that the request is durable before the commit is
+     * acknowledged.
+     */
     static void eraseDocuments(Commit commit, Permissions login, Storage storage) {
         SortedSet<String> collections = new TreeSet<>();
         forEachForbidden(commit, login, key -> collections.add(key.collection()));

@@ -156,7 +156,8 @@ public final class StoreSalvage {
 
         AcknowledgedCommits(DamagedTables tables) {
             tables.forEach(Keys.acknowledgements(), (key, value) -> {
-                Acknowledgement row = Acknowledgement.read(Keys.reader(key).skip(1).bytes(StoreIdentity.KEY_LENGTH), value);
+                Acknowledgement row =
+                        Acknowledgement.read(Keys.reader(key).skip(1).bytes(StoreIdentity.KEY_LENGTH), value);
                 receipts.add(new Receipt(
                         row.isServer(), row.commit(), SetAside.decode(row).outgoing()));
             });
