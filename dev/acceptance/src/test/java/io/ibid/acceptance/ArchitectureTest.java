@@ -74,7 +74,7 @@ class ArchitectureTest {
     private static final Map<String, String> LAYERS = Map.of(
             "peer", "sdk runtime radio discovery transport rocksdb engine logging encryption disk platform threshold .",
             "server",
-                    ". forward admin feed transfer api metrics sync auth audit console filter routing admission database http tls threshold",
+                    ". forward admin feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
             "cluster", "node feed objects replica control placement .",
             "transfer", ". json csv file client message",
             "simulation", ". failover fault scenario workload oracle kernel machine network population disk contract",

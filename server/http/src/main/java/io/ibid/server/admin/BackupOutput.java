@@ -3,10 +3,10 @@ package io.ibid.server.admin;
 import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
 import io.ibid.peer.runtime.backup.BackupSource;
-import io.ibid.peer.runtime.backup.BackupWriter;
-import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.runtime.statement.ResourceShare.Turn;
 import io.ibid.server.admission.ClientShare;
+import io.ibid.server.backup.BackupWriter;
+import io.ibid.server.backup.Manifest;
 import io.ibid.server.http.TimedOutput;
 import io.ibid.server.routing.Principal;
 import java.io.IOException;

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,20 @@ import org.jspecify.annotations.Nullable;
 public final class BackupSource implements AutoCloseable {
     /** The file in the log folder to which a restore writes the content of {@link #replaceAuditLog}. */
     public static final String RESTORED_AUDIT_LOG = "audit-restored.jsonl";
+
+    /** The folder of a database that holds its keys. */
+    public static final String AUTH_FOLDER = "ditto_auth";
+
+    /** The names of the files of that folder that a backup may hold. None of them leads out of the folder. */
+    public static final Pattern AUTH_FILE =
+            Pattern.compile("(?!place-|log-|device_key\\.copy)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
+
+    /**
+     * The paths below a database's log folder that a backup may hold: those of the audit log. None of them leads out of
+     * the folder.
+     */
+    public static final Pattern LOG_FILE =
+            Pattern.compile("audit[A-Za-z0-9_.-]{0,128}(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}){0,2}");
 
     private final String databaseId;
     private final Path folder;
@@ -154,17 +169,17 @@ public final class BackupSource implements AutoCloseable {
         return key;
     }
 
-    StoreKind store() {
+    public StoreKind store() {
         return StoreKind.of(folder);
     }
 
-    Blobs blobs() {
+    public Blobs blobs() {
         return blobs;
     }
 
     /** Leaves out every key file but the database's own device key and CA. */
     public void keepOnlyOwnKeys() {
-        isAuthFileWanted = name -> ReplicaFolder.KEY_FILES.contains(BackupFormat.AUTH_FOLDER + "/" + name);
+        isAuthFileWanted = name -> ReplicaFolder.KEY_FILES.contains(AUTH_FOLDER + "/" + name);
     }
 
     /**
@@ -176,15 +191,13 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /** Returns the contents of the key files, by name. */
-    SortedMap<String, byte[]> authFiles() {
-        Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
+    public SortedMap<String, byte[]> authFiles() {
+        Path auth = folder.resolve(AUTH_FOLDER);
         SortedMap<String, byte[]> contents = new TreeMap<>();
         try (Stream<Path> files = Files.list(auth)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
-                if (BackupFormat.AUTH_FILE.matcher(name).matches()
-                        && isAuthFileWanted.test(name)
-                        && Files.isRegularFile(file)) {
+                if (AUTH_FILE.matcher(name).matches() && isAuthFileWanted.test(name) && Files.isRegularFile(file)) {
                     contents.put(name, SealedFile.readWhole(SideFiles.cipherOf(file, cipher), file));
                 }
             }
@@ -195,7 +208,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /** Returns the files of the audit log, by their path below the log folder. */
-    SortedMap<String, LogContent> logFiles() {
+    public SortedMap<String, LogContent> logFiles() {
         SortedMap<String, LogContent> contents = new TreeMap<>();
         Path logs = folder.resolve(LogRouter.FOLDER);
         if (auditLog != null) {
@@ -204,7 +217,7 @@ public final class BackupSource implements AutoCloseable {
             try (Stream<Path> files = Files.walk(logs)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String name = logs.relativize(file).toString().replace(File.separatorChar, '/');
-                    if (BackupFormat.LOG_FILE.matcher(name).matches()) {
+                    if (LOG_FILE.matcher(name).matches()) {
                         contents.put(name, out -> copyLog(file, out));
                     }
                 }

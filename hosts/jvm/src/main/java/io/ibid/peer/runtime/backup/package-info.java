@@ -1,8 +1,4 @@
-/**
- * Backup and restore. {@link io.ibid.peer.runtime.backup.BackupWriter} streams databases into an archive,
- * {@link io.ibid.peer.runtime.backup.BackupFile} verifies one, and {@link io.ibid.peer.runtime.backup.Restore} restores
- * its databases. The format is in docs/internals/storage.md.
- */
+/** Holds a consistent view of a database's folder while the server or a command writes a backup of it. */
 @NullMarked
 package io.ibid.peer.runtime.backup;
 

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * checks that. If the file is merely absent, no other process has opened the directory, and the file is created again.
  * If another file has replaced it, this process stops writing permanently.
  */
-final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = Logs.of(DirectoryLock.class);
 
     private static final String FILE = "__ditto_lock";
@@ -63,7 +63,7 @@ final class DirectoryLock implements AutoCloseable {
      *
      * @throws IbidException {@code store/persistence-directory-locked} when another process or this one has it open
      */
-    static DirectoryLock acquire(Path directory) {
+    public static DirectoryLock acquire(Path directory) {
         if (!Files.isDirectory(directory)) {
             requireUnlockedHere(directory);
             FileTree.create(directory);
@@ -157,7 +157,7 @@ final class DirectoryLock implements AutoCloseable {
      * loses its file. Windows deletes only closed files, and therefore never that of a new owner. A file that remains
      * does not block the next process.
      */
-    synchronized void closeAndDelete() {
+    public synchronized void closeAndDelete() {
         List<File> undeleted = loss != null
                 ? List.of()
                 : List.of(first.path().toFile(), second.path().toFile()).stream()

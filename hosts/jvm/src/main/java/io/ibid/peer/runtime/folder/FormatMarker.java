@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * rejected before any file in it is touched. {@link MarkerText} is its content, and {@link MarkerRepair} rebuilds it.
  * Releases 0.1.0 and 0.2.0 reject every format but that of RocksDB, and quote it in their error.
  */
-final class FormatMarker {
+public final class FormatMarker {
     private static final Logger LOG = Logs.of(FormatMarker.class);
 
     static final String FILE = "ibid_format";
@@ -102,7 +102,7 @@ final class FormatMarker {
     }
 
     /** Returns whether the directory has a marker or a store. */
-    static boolean hasDatabase(Path directory) {
+    public static boolean hasDatabase(Path directory) {
         return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve(DatabaseDirectory.STORE));
     }
 

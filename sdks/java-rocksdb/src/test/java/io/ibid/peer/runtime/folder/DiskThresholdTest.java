@@ -22,11 +22,8 @@ import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
-import io.ibid.peer.runtime.backup.BackupWriter;
-import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -357,19 +354,23 @@ class DiskThresholdTest {
         }
     }
 
-    private void aBackupContinuesWithNewCursors() throws IOException {
+    private void aBackupContinuesWithNewCursors() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary.resolve("backup"), "t"))) {
             Folders.fill(database, "c", 20, 10);
             try (BackupSource source = database.backupSource()) {
-                Manifest atOnce = BackupWriter.write(List.of(source), OutputStream.nullOutputStream());
+                List<String> atOnce = entriesOf(source);
                 try (Tuning.Scope scope =
                         smallest().with(DiskThreshold.BACKUP_SCAN_BYTES, 100).install()) {
-                    assertThat(BackupWriter.write(List.of(source), OutputStream.nullOutputStream())
-                                    .databases())
-                            .isEqualTo(atOnce.databases());
+                    assertThat(entriesOf(source)).hasSizeGreaterThan(20).isEqualTo(atOnce);
                 }
             }
         }
+    }
+
+    private static List<String> entriesOf(BackupSource source) {
+        List<String> entries = new ArrayList<>();
+        source.checkpoint().forEachEntry((key, value) -> entries.add(Arrays.toString(key) + Arrays.toString(value)));
+        return entries;
     }
 
     private void aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull() throws IOException {

@@ -1,6 +1,4 @@
-package io.ibid.peer.runtime.backup;
-
-import java.util.regex.Pattern;
+package io.ibid.server.backup;
 
 /** The names and markers in a backup, which is a ZIP archive. */
 final class BackupFormat {
@@ -34,20 +32,6 @@ final class BackupFormat {
      * reader.
      */
     static final String FAILURE_PREFIX = "\nibid backup failed: ";
-
-    /** The folder of a database that holds its keys. */
-    static final String AUTH_FOLDER = "ditto_auth";
-
-    /** The names of the files of that folder that a backup may hold. None of them leads out of the folder. */
-    static final Pattern AUTH_FILE =
-            Pattern.compile("(?!place-|log-|device_key\\.copy)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
-
-    /**
-     * The paths below a database's log folder that a backup may hold: those of the audit log. None of them leads out of
-     * the folder.
-     */
-    static final Pattern LOG_FILE =
-            Pattern.compile("audit[A-Za-z0-9_.-]{0,128}(/[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}){0,2}");
 
     /**
      * Release 0.2.0 rejects any new kind of entry, so a log file is stored like a key file: under this prefix and a

@@ -1,8 +1,9 @@
-package io.ibid.peer.runtime.backup;
+package io.ibid.server.backup;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
 import java.time.Instant;
@@ -84,10 +85,10 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
                     number(field(json, "attachmentFiles")),
                     stored.stream()
                             .filter(name -> !text(name).startsWith(BackupFormat.LOG_PREFIX))
-                            .map(name -> fileName(name, BackupFormat.AUTH_FILE, "key"))
+                            .map(name -> fileName(name, BackupSource.AUTH_FILE, "key"))
                             .toList(),
                     logFiles.stream()
-                            .map(name -> fileName(name, BackupFormat.LOG_FILE, "log"))
+                            .map(name -> fileName(name, BackupSource.LOG_FILE, "log"))
                             .toList(),
                     store);
         }

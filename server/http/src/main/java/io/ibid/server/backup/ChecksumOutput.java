@@ -1,6 +1,6 @@
-package io.ibid.peer.runtime.backup;
+package io.ibid.server.backup;
 
-import static io.ibid.peer.runtime.backup.BackupFormat.CHECKSUM_DIGITS;
+import static io.ibid.server.backup.BackupFormat.CHECKSUM_DIGITS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ibid.core.platform.Hex;

@@ -1,8 +1,8 @@
-package io.ibid.peer.runtime.backup;
+package io.ibid.server.backup;
 
-import static io.ibid.peer.runtime.backup.BackupFormat.CHECKSUM_DIGITS;
-import static io.ibid.peer.runtime.backup.BackupFormat.CHECKSUM_PREFIX;
-import static io.ibid.peer.runtime.backup.BackupFormat.FAILURE_PREFIX;
+import static io.ibid.server.backup.BackupFormat.CHECKSUM_DIGITS;
+import static io.ibid.server.backup.BackupFormat.CHECKSUM_PREFIX;
+import static io.ibid.server.backup.BackupFormat.FAILURE_PREFIX;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

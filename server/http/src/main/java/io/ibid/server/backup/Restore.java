@@ -1,4 +1,4 @@
-package io.ibid.peer.runtime.backup;
+package io.ibid.server.backup;
 
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
@@ -14,10 +14,10 @@ import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
-import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
@@ -136,7 +136,7 @@ public final class Restore {
     }
 
     private void loadAuthFiles(Manifest.Database database, Path folder, DataCipher cipher) throws IOException {
-        Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
+        Path auth = folder.resolve(BackupSource.AUTH_FOLDER);
         DurableDirectory.createPrivate(auth);
         for (String file : database.authFiles()) {
             SealedFile.writeWhole(

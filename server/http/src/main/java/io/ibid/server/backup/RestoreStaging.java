@@ -1,10 +1,14 @@
-package io.ibid.peer.runtime.folder;
+package io.ibid.server.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DirectoryLock;
+import io.ibid.peer.runtime.folder.FileTree;
+import io.ibid.peer.runtime.folder.FormatMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

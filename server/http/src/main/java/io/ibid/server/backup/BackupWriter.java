@@ -1,4 +1,4 @@
-package io.ibid.peer.runtime.backup;
+package io.ibid.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.encryption.SealedStream;
+import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.version.Release;
