@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.DittoException.StoreExceptionReason;
 import io.ibid.core.error.IbidException;
 import io.ibid.runtime.login.LoginRejectedException;
 import java.io.Serializable;
@@ -432,5 +433,37 @@ public abstract sealed class DittoException extends DittoError {
         record TypeMismatch() implements ValidationExceptionReason {}
 
         record Invalid() implements ValidationExceptionReason {}
+    }
+
+    /** Maps the error codes of the store and of statements to their reasons. */
+    private static final class StoreReasons {
+
+        static StoreExceptionReason of(String code) {
+            return switch (code) {
+                case "io/already-exists" -> new StoreExceptionReason.AttachmentCopyTargetAlreadyExists();
+                case "store/attachment-file-not-found" -> new StoreExceptionReason.AttachmentFileNotFound();
+                case "store/attachment-file-permission-denied" ->
+                    new StoreExceptionReason.AttachmentFilePermissionDenied();
+                case "store/attachment-not-found" -> new StoreExceptionReason.AttachmentNotFound();
+                case "store/attachment-token-invalid" -> new StoreExceptionReason.AttachmentTokenInvalid();
+                case "store/closed" -> new StoreExceptionReason.Closed();
+                case "store/crdt" -> new StoreExceptionReason.CrdtError();
+                case "store/document-id" -> new StoreExceptionReason.DocumentId();
+                case "store/document-not-found" -> new StoreExceptionReason.DocumentNotFound();
+                case "store/failed-to-create-attachment" -> new StoreExceptionReason.FailedToCreateAttachment();
+                case "store/failed-to-fetch-attachment" -> new StoreExceptionReason.FailedToFetchAttachment();
+                case "store/format" -> new StoreExceptionReason.FailedToInitializeDittoDirectory();
+                case "store/persistence-directory-locked" -> new StoreExceptionReason.PersistenceDirectoryLocked();
+                case "query/arguments-invalid" -> new StoreExceptionReason.QueryArgumentsInvalid();
+                case "query/evaluation" -> new StoreExceptionReason.QueryEvaluation();
+                case "query/execution", "query/permission-denied" -> new StoreExceptionReason.QueryExecution();
+                case "query/invalid" -> new StoreExceptionReason.QueryInvalid();
+                case "query/unsupported" -> new StoreExceptionReason.QueryNotSupported();
+                case "query/parameter" -> new StoreExceptionReason.QueryParameter();
+                case "store/transaction-read-only" -> new StoreExceptionReason.TransactionReadOnly();
+                case "store/transaction-timeout" -> new StoreExceptionReason.TransactionTimeout();
+                default -> new StoreExceptionReason.BackendError();
+            };
+        }
     }
 }

@@ -29,12 +29,15 @@ import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
+import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
@@ -680,6 +683,37 @@ public final class SimulatedPeer {
                     onLoop(() -> done.accept(told));
                 }
             });
+        }
+    }
+
+    /** Passes each message and the writer through several interceptors, in order. */
+    private record Interceptors(List<Interceptor> all) implements Interceptor {
+
+        @Override
+        public @Nullable Message inbound(SessionContext session, Message message) {
+            Message passed = message;
+            for (int i = 0; i < all.size() && passed != null; i++) {
+                passed = all.get(i).inbound(session, passed);
+            }
+            return passed;
+        }
+
+        @Override
+        public @Nullable Message outbound(SessionContext session, Message message) {
+            Message passed = message;
+            for (int i = 0; i < all.size() && passed != null; i++) {
+                passed = all.get(i).outbound(session, passed);
+            }
+            return passed;
+        }
+
+        @Override
+        public Writer wrap(Writer writer) {
+            Writer wrapped = writer;
+            for (Interceptor each : all) {
+                wrapped = each.wrap(wrapped);
+            }
+            return wrapped;
         }
     }
 }

@@ -6,6 +6,7 @@ import static io.ibid.peer.threshold.DiscoveryThreshold.FOREIGN_ANNOUNCEMENTS;
 import static io.ibid.peer.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.Threshold;
 import io.ibid.peer.discovery.AnnouncementCipher.Readable;
 import io.ibid.peer.discovery.AnnouncementCipher.Unreadable;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -205,5 +206,39 @@ public final class NeighbourTable implements Discovery.Client {
                         .toList(),
                 otherDatabases.values(nowMs).size(),
                 otherCredentials.values(nowMs).size());
+    }
+
+    /**
+     * A bounded map whose entries expire. When it is full it rejects new keys, so a flood never displaces an entry. Not
+     * thread-safe.
+     */
+    private static final class ExpiringMap<K, V> {
+        private record Entry<V>(V value, long expiresAtMs) {}
+
+        private final Threshold capacity;
+        private final Map<K, Entry<V>> entries = new LinkedHashMap<>();
+
+        ExpiringMap(Threshold capacity) {
+            this.capacity = capacity;
+        }
+
+        /**
+         * Adds or renews an entry, or removes it if {@code ttlMs} is 0. Returns whether the set of keys has changed.
+         */
+        boolean update(K key, V value, long nowMs, long ttlMs) {
+            if (ttlMs == 0) {
+                return entries.remove(key) != null;
+            }
+            if (!entries.containsKey(key) && capacity.isReachedBy(entries.size())) {
+                return false;
+            }
+            return entries.put(key, new Entry<>(value, nowMs + ttlMs)) == null;
+        }
+
+        /** Drops the expired entries, and returns the others in the order in which they were added. */
+        List<V> values(long nowMs) {
+            entries.values().removeIf(entry -> entry.expiresAtMs() <= nowMs);
+            return entries.values().stream().map(Entry::value).toList();
+        }
     }
 }

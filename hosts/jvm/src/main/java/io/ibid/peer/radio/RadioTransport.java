@@ -2,13 +2,17 @@ package io.ibid.peer.radio;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Membership;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.Radio.Problem;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
 import io.ibid.runtime.radio.RadioStatus.State;
+import java.util.Iterator;
 import java.util.List;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -180,5 +184,33 @@ public final class RadioTransport {
             case Inactive(State reason) -> RadioStatus.inactive(kind, reason, isRequested);
             case Open open -> open.radio().status(isRequested);
         };
+    }
+
+    /** Finds the driver for a database that has none of its own. */
+    private static final class PlatformDrivers {
+        private static final Logger log = Logs.of(PlatformDrivers.class);
+
+        static Radio.@Nullable Driver find(RadioKind kind) {
+            if (kind == RadioKind.WIFI_AWARE) {
+                return Host.current().wifiAware();
+            }
+            Radio.Driver hosted = Host.current().bluetooth();
+            if (hosted != null || Host.current().operatingSystem().equals("Android")) {
+                return hosted;
+            }
+            return AdapterChoice.ofProcess().allowsNone() ? null : fromClassPath();
+        }
+
+        private static Radio.@Nullable Driver fromClassPath() {
+            try {
+                Iterator<DriverFinder> finders = ServiceLoader.load(
+                                DriverFinder.class, DriverFinder.class.getClassLoader())
+                        .iterator();
+                return finders.hasNext() ? finders.next().find() : null;
+            } catch (ServiceConfigurationError | LinkageError broken) {
+                log.warn("Cannot load the Bluetooth driver on the class path: {}", broken.toString());
+                return null;
+            }
+        }
     }
 }
