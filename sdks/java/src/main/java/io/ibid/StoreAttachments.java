@@ -46,15 +46,20 @@ final class StoreAttachments {
     }
 
     DittoAttachment create(InputStream in, @Nullable Map<String, ?> metadata) throws DittoException {
-        DittoAttachment attachment = create(() -> store.add(Objects.requireNonNull(in, "stream")), metadata);
-        MainThread.runOff(() -> {
-            try {
-                in.close();
-            } catch (IOException e) {
-                LOG.warn("Cannot close the stream of attachment {}: {}", attachment.getId(), e.getMessage());
-            }
-        });
-        return attachment;
+        Objects.requireNonNull(in, "stream");
+        try {
+            return create(() -> store.add(in), metadata);
+        } finally {
+            MainThread.runOff(() -> closeSource(in));
+        }
+    }
+
+    private static void closeSource(InputStream in) {
+        try {
+            in.close();
+        } catch (IOException e) {
+            LOG.warn("Cannot close the stream of a new attachment: {}", e.getMessage());
+        }
     }
 
     private static DittoAttachment create(Supplier<HeldBlob> adding, @Nullable Map<String, ?> metadata)

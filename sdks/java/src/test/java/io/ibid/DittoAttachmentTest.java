@@ -301,6 +301,22 @@ class DittoAttachmentTest {
         assertThat(files()).isEmpty();
     }
 
+    @Test
+    void a_stream_is_closed_even_if_its_attachment_is_rejected() throws Exception {
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        InputStream photo = new ByteArrayInputStream(new byte[1]) {
+            @Override
+            public void close() {
+                closed.complete(true);
+            }
+        };
+
+        assertThatThrownBy(() -> open("one").store.newAttachment(photo, Map.of("size", 1)))
+                .hasMessageContaining("size");
+
+        assertThat(closed).isCompleted();
+    }
+
     private List<String> files() throws IOException {
         Path attachments = directory.resolve("one/ditto_attachments");
         if (!Files.isDirectory(attachments)) {
