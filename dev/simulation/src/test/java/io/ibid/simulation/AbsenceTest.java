@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Peers that are away for longer than others remember what was deleted. */
+/** Peers that are offline for longer than other peers keep their tombstones. */
 class AbsenceTest extends SessionFixture {
     private static final String DOGS = "SELECT * FROM `dogs`";
     private static final long DAY_MS = 24 * 3_600_000L;
@@ -28,7 +28,7 @@ class AbsenceTest extends SessionFixture {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    /** Nothing that was written is missing in the end, and nothing that was deleted is back. */
+    /** In the end, no write is missing and no deleted document has returned. */
     @Test
     @Tag("slow")
     void who_meets_the_server_within_its_month_loses_nothing_and_brings_nothing_back() {

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Peers with attachments in a {@link Lab}, and what flows of them on which link. */
+/** Peers with attachments in a {@link Lab}, and the attachment traffic on each link. */
 final class AttachmentLab {
     static final String PHOTOS = "photos";
     static final String ALL_PHOTOS = "SELECT * FROM photos";
@@ -30,7 +30,7 @@ final class AttachmentLab {
     private static final int DATA = 8;
 
     final Lab lab;
-    /** Bytes of pieces of chunks by "from>to". */
+    /** The bytes of attachment data by "from>to". */
     final SortedMap<String, Long> flowed = new TreeMap<>();
 
     /** "from>to" for each frame about attachments. */
@@ -38,7 +38,7 @@ final class AttachmentLab {
 
     private final List<HostilePeer> liars = new ArrayList<>();
 
-    /** Spoils what it sends. */
+    /** A peer that corrupts the data that it sends. */
     private record HostilePeer(String from) {}
 
     AttachmentLab() {
@@ -76,7 +76,7 @@ final class AttachmentLab {
         return flowed.getOrDefault(from.address() + ">" + to.address(), 0L);
     }
 
-    /** A peer that wants all photos and dials these. */
+    /** Returns a peer that subscribes to all photos and dials the given peers. */
     SimulatedPeer peer(SimulatedPeer... dials) {
         SimulatedPeer peer = lab.peer(false);
         lab.start(peer, List.of(dials), ALL_PHOTOS);
@@ -89,7 +89,7 @@ final class AttachmentLab {
         return bytes;
     }
 
-    /** A content that no peer of this lab has. */
+    /** Returns a blob that no peer of this lab has. */
     static Blob elsewhere(byte[] bytes) {
         AttachmentLab other = new AttachmentLab();
         return other.add(other.peer(), bytes);
@@ -99,7 +99,7 @@ final class AttachmentLab {
         return Lab.process(peer).database().attachments();
     }
 
-    /** Takes the content in, and lets go of it again when nobody holds it. */
+    /** Stores the blob without keeping it pinned. */
     Blob add(SimulatedPeer peer, byte[] bytes) {
         List<Attachments.Added> outcome = new ArrayList<>();
         try (Upload upload = attachments(peer).upload()) {
@@ -114,7 +114,7 @@ final class AttachmentLab {
         return ((Attachments.Added.Kept) outcome.getFirst()).blob();
     }
 
-    /** A document with the token. */
+    /** Writes a document with the blob's token. */
     void refer(SimulatedPeer peer, String id, Blob content) {
         refer(peer, PHOTOS, id, content);
     }
@@ -137,7 +137,7 @@ final class AttachmentLab {
                         false));
     }
 
-    /** A content that is on the peer and in its document "p". */
+    /** Stores a blob on the peer, and refers to it from the document "p". */
     Blob share(SimulatedPeer peer, byte[] bytes) {
         return share(peer, "p", bytes);
     }
@@ -164,7 +164,7 @@ final class AttachmentLab {
         return content.read(0, (int) content.length());
     }
 
-    /** What a listener was told. */
+    /** Records the events of a fetch. */
     static final class Watched implements FetchListener {
         final List<Long> progress = new ArrayList<>();
 

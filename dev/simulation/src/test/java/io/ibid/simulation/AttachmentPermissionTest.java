@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A restricted device gets an attachment only through a document that it may read, and whose token is backed by the
- * content.
+ * blob.
  */
 class AttachmentPermissionTest {
     private final Shops shops = new Shops();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Contents of attachments on their way between peers, with what goes wrong there. */
+/** Transfers of attachment data between peers, and their failures. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AttachmentTest {
     /** Sixteen chunks, the last one short. */
@@ -161,7 +161,7 @@ class AttachmentTest {
         scenario.lab.run(10_000);
         assertThat(fetch.completed).isNotNull();
         assertThat(read(wants, content.id())).isEqualTo(video);
-        // What was in flight when the first chunk was found out: two windows of four.
+        // Two windows of four chunks were in flight when the first corrupt chunk was detected.
         assertThat(scenario.flowedBytes(liar, wants)).isLessThan(8 * CHUNK);
         assertThat(Lab.row(wants, "sync_peers", liar.peerKey().toString()).get("last_error"))
                 .asString()

@@ -44,7 +44,7 @@ class AutoFetchTest {
             return device;
         }
 
-        /** Gives the server documents whose contents nobody has. */
+        /** Gives the server documents whose blobs no peer has. */
         void loseContents(int count) {
             for (int i = 0; i < count; i++) {
                 AttachmentId id = AttachmentId.ofContent(bytes(32), i);

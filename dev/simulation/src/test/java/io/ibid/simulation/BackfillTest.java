@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Long first backfills: they break off and continue, and may be shown as they come. */
+/** Long first backfills, which are interrupted and resumed, and may become visible progressively. */
 class BackfillTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";
@@ -37,7 +37,7 @@ class BackfillTest extends SessionFixture {
         return !Lab.field(peer, collection, id, field).equals("nothing");
     }
 
-    /** Documents that were sent to the device, each time counted. */
+    /** Returns the number of documents sent to the device, including repeats. */
     private long sentDocuments() {
         return lab.sent.stream()
                 .filter(frame -> frame.to().equals(device.address()))
@@ -147,7 +147,7 @@ class BackfillTest extends SessionFixture {
         assertThat(sentDocuments()).isBetween((long) COUNT, COUNT + 1_500L);
     }
 
-    /** It shows things without what they depend on: nobody may learn of them from it. */
+    /** The device shows documents without their causal dependencies, so it must not pass them on. */
     @Test
     @Tag("slow")
     void who_shows_a_part_of_a_backfill_tells_others_only_when_it_has_ended() {
@@ -165,7 +165,7 @@ class BackfillTest extends SessionFixture {
         assertThat(has(friend, "bikes", "b" + (COUNT - 1), "text")).isTrue();
     }
 
-    /** The sender has passed a document that a scope kept back then. */
+    /** The sender has skipped a document that a sync scope withheld at that time. */
     @Test
     @Tag("slow")
     void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
@@ -195,7 +195,8 @@ class BackfillTest extends SessionFixture {
     }
 
     /**
-     * A document entered the query while nobody looked, so the sender thought wrongly that its old fields were known.
+     * A document entered the query while no session observed it, so the sender wrongly assumed that its old fields were
+     * known.
      */
     @Test
     void what_had_to_come_again_is_asked_for_in_the_next_session() {
@@ -205,7 +206,9 @@ class BackfillTest extends SessionFixture {
         }
     }
 
-    /** What the sender sent between the question and its answer builds on what did not fit. */
+    /**
+     * The deltas that the sender sent between the NEED and its response depend on the delta that could not be applied.
+     */
     @Test
     @Tag("slow")
     void a_document_that_has_to_come_again_may_change_all_the_time() {
@@ -234,7 +237,7 @@ class BackfillTest extends SessionFixture {
         assertThat(Lab.field(device, "cars", "r", "km")).isEqualTo("999");
     }
 
-    /** What was shown too early does not fit, and the CUT that ends the backfill comes before that is known. */
+    /** A delta that was applied early does not fit, and the CUT that ends the backfill arrives before that is known. */
     @Test
     @Tag("slow")
     void what_cannot_be_shown_early_is_a_part_of_the_backfill_all_the_same() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A damaged file of a content is never returned or sent, blocks nothing else, and gives way to an intact copy. */
+/** A damaged blob file is never returned or sent, blocks nothing else, and is replaced by an intact copy. */
 class BlobDamageTest {
     private static final int LENGTH = 300_000;
     private static final int DAMAGE_AT = 3 * CHUNK + 100;

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A content stays on the device that created it until a server has it, whatever becomes of its document. */
+/** A blob stays on the device that created it until a server has it, regardless of what happens to its document. */
 class BlobDeliveryTest {
     private static final long TWO_COLLECTIONS_MS = 25 * 60_000;
     private static final int PHOTO_BYTES = 300_000;
@@ -136,7 +136,7 @@ class BlobDeliveryTest {
         return Lab.process(peer).database();
     }
 
-    /** The undelivered contents. */
+    /** Returns the undelivered blobs. */
     static List<Undelivered> undelivered(SimulatedPeer peer) {
         try (Published now = database(peer).published()) {
             return database(peer).sync().status().undelivered().list(now).stream()
@@ -289,7 +289,7 @@ class BlobDeliveryTest {
         fixture.awaitDelivery(till, photo);
     }
 
-    /** Delivers the document but not its content, and evicts it. */
+    /** Delivers the document but not its blob, and evicts the document. */
     private static Blob leaveBehind(Fixture fixture, SimulatedPeer till, SimulatedPeer to, String id) {
         Blob photo = fixture.photos.share(till, id, bytes(PHOTO_BYTES));
         fixture.connect(till, to);

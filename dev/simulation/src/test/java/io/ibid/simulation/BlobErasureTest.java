@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server erases the contents that no document refers to, and no others. */
+/** A server erases the blobs that no document refers to, and no others. */
 class BlobErasureTest {
     private static final long MINUTE_MS = 60_000;
     private static final long GRACE_MS = 120 * MINUTE_MS;
@@ -199,8 +199,8 @@ class BlobErasureTest {
     }
 
     /**
-     * The device was told that the server has the content. It writes the token again, and then keeps nothing that it
-     * need not.
+     * The server has confirmed the blob to the device. The device writes the token again, and then keeps no unnecessary
+     * copy.
      */
     @ParameterizedTest
     @ValueSource(strings = {"p", "another"})

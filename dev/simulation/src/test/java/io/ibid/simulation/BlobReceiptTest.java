@@ -17,7 +17,7 @@ import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import org.junit.jupiter.api.Test;
 
-/** What a device makes of a server that does not store an offered content, and which contents it gives up. */
+/** How a device handles a server that does not store an offered blob, and which blobs it discards. */
 class BlobReceiptTest {
     private static final DocumentId ID = DocumentId.of(Value.of("p"));
     private static final Permissions READ_ONLY = SimulatedAuthority.permit(PHOTOS, "true", "false");

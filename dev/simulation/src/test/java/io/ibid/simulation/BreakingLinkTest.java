@@ -51,7 +51,9 @@ class BreakingLinkTest extends SessionFixture {
     enum Link {
         FAST(50_000, 10_000),
         SLOW(2_000, 30_000),
-        /** The device and the server are killed in turn, after the second session and then after every twentieth. */
+        /**
+         * The device and the server are killed alternately, after the second session and then after every twentieth.
+         */
         SLOW_WITH_KILLS(2_000, 30_000);
 
         final int bytesPerSecond;
@@ -113,7 +115,7 @@ class BreakingLinkTest extends SessionFixture {
         return ids.stream().allMatch(id -> Lab.knows(peer, "orders", id));
     }
 
-    /** Syncs over a link that lasts, and then parts. */
+    /** Syncs over a stable link, and then disconnects. */
     private void sync() {
         Lab.process(device).database().sync().connect(server.address());
         do {
@@ -124,7 +126,7 @@ class BreakingLinkTest extends SessionFixture {
         lab.run(100);
     }
 
-    /** Runs sessions until the condition holds, and allows as many as carry so many bytes. */
+    /** Runs sessions until the condition holds, and allows as many sessions as are needed to carry {@code bytes}. */
     private void awaitWithin(long bytes, BooleanSupplier condition) {
         long allowed = Math.ceilDiv(bytes, link.bytesPerSecond * link.lifeMs / 1_000);
         long last = sessions + (link == Link.SLOW_WITH_KILLS ? allowed + 3 : allowed);

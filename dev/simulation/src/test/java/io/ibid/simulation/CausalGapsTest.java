@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What was shown without something that it depends on is counted when that comes at last, and nothing else is. */
+/** A causal gap is counted when the missing dependency of a visible change arrives, and in no other case. */
 class CausalGapsTest extends SessionFixture {
     private static final String QUESTIONS = "SELECT * FROM `questions`";
     private static final String ANSWERS = "SELECT * FROM `answers`";
@@ -65,7 +65,7 @@ class CausalGapsTest extends SessionFixture {
         }
     }
 
-    /** With all that goes wrong in runs, but for clocks. */
+    /** Runs with every kind of fault except wrong clocks. */
     @Test
     @Tag("long")
     void runs_in_which_order_is_kept_everywhere_count_none() {

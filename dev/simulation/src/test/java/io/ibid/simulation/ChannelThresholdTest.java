@@ -335,7 +335,10 @@ class ChannelThresholdTest {
         assertThat(bytesAtResumption(80)).isEqualTo(CHUNK);
     }
 
-    /** The first progress that a fetch reports when it is resumed after so many minutes, with a grace of an hour. */
+    /**
+     * Returns the first progress that a fetch reports when it is resumed after the given minutes, with a grace period
+     * of an hour.
+     */
     private static long bytesAtResumption(int minutes) {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PART_GRACE_MS, 3_600_000)) {
             AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));

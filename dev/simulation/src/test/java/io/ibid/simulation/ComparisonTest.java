@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Once a day a receiver compares what it has with its sender, so that whatever has gone wrong is fixed. */
+/** Once a day a receiver compares its documents with its sender's, which repairs any divergence. */
 class ComparisonTest extends SessionFixture {
     private static final long HOUR_MS = 3_600_000;
 
-    /** Where a device that was away stands is more than a day old. */
+    /** Leaves the device with a resume token that is more than a day old. */
     private void deviceAwayForTwoDays() {
         connect();
         insertCars(server, 100);
@@ -43,7 +43,7 @@ class ComparisonTest extends SessionFixture {
         assertThat(said.stream().mapToInt(Lab.Sent::bytes).sum()).isLessThan(80);
     }
 
-    /** Something has eaten the document, and the resume token says that it is there. */
+    /** The document was lost, although the resume token covers it. */
     @Test
     void a_document_that_a_disk_has_lost_comes_back_within_a_day() {
         deviceAwayForTwoDays();

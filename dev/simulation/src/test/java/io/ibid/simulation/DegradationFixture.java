@@ -6,7 +6,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 
-/** What the scenarios about documents that do not sync have in common. */
+/** The shared setup of the scenarios about documents that do not sync. */
 class DegradationFixture extends SessionFixture {
     static final long HOUR_MS = 3_600_000;
     static final long YEARS_MS = 3 * 365 * 24 * HOUR_MS;

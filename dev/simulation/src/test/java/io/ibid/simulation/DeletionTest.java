@@ -6,15 +6,15 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Deletions find those who want a part of a collection only, by what the tombstone still tells of the document. */
+/** A deletion reaches peers that subscribe to only a part of a collection, by the fields that the tombstone keeps. */
 class DeletionTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private SimulatedPeer friend;
 
     /**
-     * A device that wants blue cars, a server, and a friend at the server who wants the same. The device is not
-     * connected yet.
+     * Sets up a server, and a device and a second peer that both subscribe to blue cars. The device is not connected
+     * yet.
      */
     private void deviceAlone() {
         server = lab.peer(true);
@@ -50,7 +50,7 @@ class DeletionTest extends SessionFixture {
         assertThat(Lab.knows(friend, "cars", "c")).isFalse();
     }
 
-    /** What was written with the deletion in view must never stand beside the document. */
+    /** A write that causally follows the deletion must never be visible together with the document. */
     @Test
     void an_old_copy_does_not_show_up_beside_what_depends_on_its_deletion() {
         deviceAlone();

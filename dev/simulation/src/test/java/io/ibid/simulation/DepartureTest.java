@@ -115,7 +115,8 @@ class DepartureTest extends SessionFixture {
     }
 
     /**
-     * The receiver answers the first HELD with a filter, which the sender applies to the remaining documents by itself.
+     * The receiver responds to the first HELD with a filter, which the sender applies to the remaining documents by
+     * itself.
      */
     @ParameterizedTest
     @ValueSource(ints = {10, 11, 31, 101})

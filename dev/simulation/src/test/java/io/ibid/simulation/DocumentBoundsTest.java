@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A document at the bound of its actors or dots stops only itself, says so, and can be deleted. */
+/** A document at the limit of its actors or dots blocks only itself, is reported, and can be deleted. */
 class DocumentBoundsTest extends SessionFixture {
     /** The tuning that the tests shrink. {@link StoreThresholdTest} replaces it to record their coverage. */
     Tuning tuning = Tuning.production();

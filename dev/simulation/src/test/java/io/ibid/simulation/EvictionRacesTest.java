@@ -110,7 +110,7 @@ class EvictionRacesTest extends SessionFixture {
         lab.write(device, t -> Lab.evict(t, "cars", "a"));
         lab.run(2_000);
 
-        // A newer version arrives between the next session's question about the copy and its refusal.
+        // A newer version arrives between the next session's request about the copy and its rejection.
         sync.stop();
         answers.hold(message -> message instanceof Message.Ack
                 || (message instanceof Message.Refused refused

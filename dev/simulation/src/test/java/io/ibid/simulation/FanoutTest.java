@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server with many devices works only for those that a commit concerns, and the others lose nothing by that. */
+/** A server with many devices does work only for those that a commit concerns, and the others lose nothing by that. */
 @Tag("slow")
 class FanoutTest {
     private static final int DEVICES = 24;

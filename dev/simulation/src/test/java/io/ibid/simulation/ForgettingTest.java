@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tombstones that nobody needs any more, over days of virtual time. */
+/** The purging of tombstones that no peer needs any more, over days of virtual time. */
 class ForgettingTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
@@ -17,7 +17,7 @@ class ForgettingTest extends SessionFixture {
         return Lab.knows(peer, "cars", id);
     }
 
-    /** What makes no commit is published with the next one. */
+    /** Lets days pass. A change that makes no commit is published with the next commit. */
     private void passDays(int days, SimulatedPeer writer) {
         lab.run(days * DAY_MS);
         lab.write(writer, t -> Lab.insert(t, "cars", "today", "day", days));
@@ -76,7 +76,10 @@ class ForgettingTest extends SessionFixture {
         assertThat(Lab.field(b, "cars", "today", "day")).isEqualTo("9");
     }
 
-    /** Its remote peer has forgotten the deletion and takes the old document for a new one; but the server has not. */
+    /**
+     * The remote peer has purged the tombstone and treats the old document as new, but the server still has the
+     * tombstone.
+     */
     @Test
     @Tag("slow")
     void who_was_away_too_long_hears_of_a_deletion_by_way_of_the_server() {

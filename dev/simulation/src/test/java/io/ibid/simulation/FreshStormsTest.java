@@ -4,10 +4,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Storms that nobody has run before. A seed changes its meaning with the code, so whatever this finds becomes a
- * directed test.
- */
+/** Storms with new seeds. A seed changes its meaning with the code, so every finding becomes a directed test. */
 @Tag("long")
 class FreshStormsTest {
     @Test

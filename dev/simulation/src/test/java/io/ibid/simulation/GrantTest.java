@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What logins, their expiry and their revocation do to sync. */
+/** The effects of logins, their expiry and their revocation on sync. */
 class GrantTest {
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;
@@ -269,7 +269,7 @@ class GrantTest {
         shops.put(device, "b/1", "refused");
         lab.run(30_000);
 
-        // A scan asks this threshold at each forbidden document that it reads.
+        // A scan checks this threshold at each forbidden document that it reads.
         ThresholdCoverage coverage = new ThresholdCoverage();
         try (Tuning.Scope scope = Tuning.production().recordingTo(coverage).install()) {
             shops.put(device, "a/1", "new");

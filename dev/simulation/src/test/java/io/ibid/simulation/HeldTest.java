@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Documents that leave a query while its subscriber does not look: nobody has watched them go, so he is asked what he
- * holds.
+ * Documents that leave a query while its subscriber is offline. No session has observed that, so the subscriber is
+ * asked which documents it holds.
  */
 class HeldTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
-    /** A device that has one blue car of the server and is away. */
+    /** Sets up a device that has one blue car of the server and is offline. */
     private void deviceAway() {
         server = lab.peer(true);
         device = lab.peer(false);
@@ -106,7 +106,7 @@ class HeldTest extends SessionFixture {
         assertThat(color("c")).isEqualTo("nothing");
     }
 
-    /** What the run is like without the rule. */
+    /** The same run with the rule disabled. */
     @Test
     void without_the_question_the_old_version_stays_for_ever() {
         try (Tuning.Scope broken = Ablation.NOHELD.install()) {
@@ -126,7 +126,7 @@ class HeldTest extends SessionFixture {
         }
         deviceBack();
         assertThat(said()).hasSize(2);
-        // One name in 256 is taken for that of a document that is held.
+        // The filter has one false positive in 256 documents.
         assertThat(received()).hasSizeLessThanOrEqualTo(1);
     }
 
@@ -203,7 +203,7 @@ class HeldTest extends SessionFixture {
         assertThat(color("b0")).isEqualTo("red");
     }
 
-    /** Eight bytes for each document in question, however many are held. */
+    /** Eight bytes for each candidate document, however many are held. */
     @Test
     void a_few_documents_in_question_are_listed() {
         manyCars(2_000, 20);
@@ -237,7 +237,9 @@ class HeldTest extends SessionFixture {
         assertThat(color("b0")).isEqualTo("red");
     }
 
-    /** So many blue cars that the device has; one of them, and so many new ones, turned red while it was away. */
+    /**
+     * Gives the device {@code held} blue cars. One of them, and {@code changed} new ones, turn red while it is offline.
+     */
     private void manyCars(int held, int changed) {
         server = lab.peer(true);
         device = lab.peer(false);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The honest peers a, b and c in a row, and a neighbour of b that sends whatever it likes. */
+/** The honest peers a, b and c in a row, and a neighbour of b that sends arbitrary records. */
 class HostilePresenceTest {
     private static final byte[] EMPTY_KNOWN =
             ChannelId.PRESENCE.newFrame(4).u8(1).varint(0).toByteArray();

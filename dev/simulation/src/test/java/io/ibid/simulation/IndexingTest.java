@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** How an index comes into being, and goes, in a database at work. */
+/** The creation and removal of an index in a database that is in use. */
 class IndexingTest {
     private static final IndexShape BY_COLOR =
             new IndexShape("cars", "by_color", List.of(new IndexShape.Key(Path.of("color"), false)), true);
@@ -91,7 +91,7 @@ class IndexingTest {
         }
     }
 
-    /** 0 to 1; 2 when it is ready, -1 when there is none. */
+    /** Returns the progress from 0 to 1, or 2 if the index is ready, or -1 if there is none. */
     private double progress() {
         List<Value.Struct> rows = rows();
         return rows.isEmpty()

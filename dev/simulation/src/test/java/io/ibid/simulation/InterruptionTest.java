@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The application changes its mind, or the link breaks, while a certain message is in flight: what storms have found,
- * one by one.
+ * A subscription changes, or the link breaks, while a certain message is in flight. Storms have found each of these
+ * cases.
  */
 class InterruptionTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
@@ -46,7 +46,7 @@ class InterruptionTest extends SessionFixture {
         Lab.process(server).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
     }
 
-    /** Until the next such message has left, and before it arrives. */
+    /** Runs until the next matching message has been sent, but has not arrived. */
     private void await(SimulatedPeer from, Predicate<Message> awaited) {
         long endUs = lab.time.nowUs() + 30_000_000;
         do {

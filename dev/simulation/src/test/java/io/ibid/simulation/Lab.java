@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A quiet little run for scripted scenarios: peers that do what the test says, on links of one millisecond, with every
- * frame on record.
+ * A small simulation without faults, for scripted scenarios. Its peers act only when the test calls them, its links
+ * take one millisecond, and every frame is recorded.
  */
 final class Lab {
     private static final int LENGTH_BYTES = 4;
@@ -45,10 +45,10 @@ final class Lab {
     private final Machine machine;
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** Then PINGs are not on record: there are millions. */
+    /** While set, PINGs are not recorded, because there are millions. */
     private boolean daysPass;
 
-    /** A frame on its way, and what it says; {@code bytes} is what TCP carries. */
+    /** A sent frame and its messages. {@code bytes} is its size on TCP. */
     record Sent(String from, String to, int bytes, List<Message> messages, long atUs) {
         List<String> labels() {
             return messages.stream().map(Message::label).toList();
@@ -63,28 +63,30 @@ final class Lab {
         this(Machine.quick(stagedBytesInMemoryMax, creditBytes, unitBytesMax), 500);
     }
 
-    /** With links that carry only so much. */
+    /** Returns a lab whose links have a limited bandwidth. */
     static Lab slow(long bytesPerSecond) {
         return new Lab(Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }
 
-    /** Likewise, and a session stages only so much in memory. */
+    /** Returns a lab with limited bandwidth, and a limit on the bytes that a session stages in memory. */
     static Lab slow(long bytesPerSecond, long stagedBytesInMemoryMax) {
         return new Lab(Machine.quick(stagedBytesInMemoryMax, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }
 
-    /** With frames that are in flight for some tens of milliseconds, and now and then for up to half a second. */
+    /**
+     * Returns a lab whose frames are in flight for some tens of milliseconds, and occasionally for up to half a second.
+     */
     static Lab distant() {
         return new Lab(Machine.quick(8 << 20, 1 << 20, 256 << 20), 500_000);
     }
 
-    /** Likewise, and first backfills are shown as they come. */
+    /** Returns a lab with limited bandwidth, in which first backfills become visible progressively. */
     static Lab showing(long bytesPerSecond) {
         return new Lab(
                 Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond).showing(), 500);
     }
 
-    /** With disks so slow that thousands of commits share a sync. */
+    /** Returns a lab whose disks are so slow that thousands of commits share an fsync. */
     static Lab crowded() {
         Machine machine = new Machine(1, 1, 500_000, 1L << 40, 0, 16 << 10, 1 << 20, 8 << 20, 256 << 20, false);
         return new Lab(machine, 500);
@@ -129,7 +131,7 @@ final class Lab {
         return peer(machine, isServer, databaseId);
     }
 
-    /** One whose syncs take seconds. */
+    /** Returns a device whose fsyncs take seconds. */
     SimulatedPeer deviceWithSlowDisk() {
         return peer(machine.withSlowDisks(3_000_000), false, SimulatedPeer.DATABASE);
     }
@@ -160,7 +162,7 @@ final class Lab {
         daysPass = false;
     }
 
-    /** One local transaction, waited for. */
+    /** Runs one local transaction, and waits for it. */
     void write(SimulatedPeer peer, Consumer<Transaction> writes) {
         List<Decided> outcome = begin(peer, writes);
         while (outcome.isEmpty()) {
@@ -169,7 +171,7 @@ final class Lab {
         assertThat(outcome.getFirst()).isInstanceOf(Decided.Committed.class);
     }
 
-    /** Likewise, not waited for: the list gets its outcome. */
+    /** Starts a local transaction without waiting. The returned list receives its outcome. */
     List<Decided> begin(SimulatedPeer peer, Consumer<Transaction> writes) {
         List<Decided> outcome = new ArrayList<>();
         Database database = process(peer).database();
@@ -226,7 +228,7 @@ final class Lab {
         assertThat(transaction.delete(collection, DocumentId.of(Value.of(id)))).isTrue();
     }
 
-    /** What an EVICT that names the id does to a refused document. */
+    /** Discards a rejected document, as an EVICT that names its id does. */
     static void giveUpRefused(Transaction transaction, String collection, String id) {
         transaction.giveUpRefused(collection, DocumentId.of(Value.of(id)));
     }
@@ -243,7 +245,7 @@ final class Lab {
         };
     }
 
-    /** The field as JSON-like text; "nothing" when the document or the field is not there. */
+    /** Returns the field as JSON-like text, or "nothing" if the document or the field does not exist. */
     static String field(SimulatedPeer peer, String collection, String id, String field) {
         try (Published state = process(peer).database().published()) {
             Record record = state.record(new DocumentKey(collection, DocumentId.of(Value.of(id))));
@@ -256,7 +258,7 @@ final class Lab {
         }
     }
 
-    /** Whether the peer knows anything of the document, were it only that it was deleted. */
+    /** Returns whether the peer has any record of the document, including a tombstone. */
     static boolean knows(SimulatedPeer peer, String collection, String id) {
         try (Published state = process(peer).database().published()) {
             return state.record(new DocumentKey(collection, DocumentId.of(Value.of(id)))) != null;
@@ -282,7 +284,7 @@ final class Lab {
         throw new AssertionError("no row " + id + " in system:" + collection);
     }
 
-    /** Forgets what is on record, runs, and gives the bytes of both directions since. */
+    /** Clears the recorded frames, runs the scenario, and returns its bytes in both directions. */
     int bytesWhile(Runnable scenario) {
         sent.clear();
         scenario.run();
@@ -293,7 +295,7 @@ final class Lab {
         return sent.stream().flatMap(frame -> frame.labels().stream()).toList();
     }
 
-    /** The code and the text of each ERROR. */
+    /** Returns the code and the text of each ERROR. */
     List<String> errors() {
         return sent.stream()
                 .flatMap(frame -> frame.messages().stream())
@@ -303,7 +305,7 @@ final class Lab {
                 .toList();
     }
 
-    /** Why resume tokens were refused. */
+    /** Returns the reasons why resume tokens were rejected. */
     List<Message.Reset.Reason> resets() {
         return sent.stream()
                 .flatMap(frame -> frame.messages().stream())

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The lag of a remote peer counts what that peer would receive, and nothing else. */
+/** The lag of a remote peer counts only the changes that the peer would receive. */
 class LagTest {
 
     private final Shops shops = new Shops();

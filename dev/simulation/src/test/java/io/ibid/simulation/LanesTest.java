@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A long backfill beside what is up to date already: neither holds up the other. */
+/** A long backfill beside queries that are already up to date. Neither delays the other. */
 class LanesTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";
 
-    /** So that a backfill takes its time. */
+    /** Slows the link, so that a backfill takes a while. */
     private void slowly() {
         lab = Lab.slow(1_000_000);
     }
@@ -67,7 +67,7 @@ class LanesTest extends SessionFixture {
         assertThat(stateOf(BIKES)).isEqualTo("complete");
     }
 
-    /** To a server, which takes everything, and to a peer that subscribes to both collections. */
+    /** Runs against a server, which accepts everything, and against a peer that subscribes to both collections. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("slow")
@@ -193,7 +193,7 @@ class LanesTest extends SessionFixture {
         assertThat(lab.labels()).doesNotContain("ERROR");
     }
 
-    /** What is confirmed is what the remote peer has of all that it wants, not only of what is complete. */
+    /** A commit is confirmed only when the remote peer has it for all its queries, not only for the completed ones. */
     @Test
     void a_change_is_not_confirmed_before_its_backfill_has_ended() {
         slowly();

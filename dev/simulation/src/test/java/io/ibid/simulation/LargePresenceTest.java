@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What presence costs in a large mesh, counted in bytes and in rebuilds of the graph. */
+/** The cost of presence in a large mesh, counted in bytes and in rebuilds of the graph. */
 class LargePresenceTest {
     private static final int JOIN_MS = 5_000;
 

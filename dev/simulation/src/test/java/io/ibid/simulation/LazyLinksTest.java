@@ -10,12 +10,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Where several senders have the same, one sends it and the others only say that they have it. */
+/** If several senders have the same change, one sends it and the others only announce it. */
 class LazyLinksTest extends SessionFixture {
     private SimulatedPeer friend;
     private int written;
 
-    /** Three who want the same, each linked with the others; changes have found their way before. */
+    /** Sets up three fully connected peers with the same subscription, which have already exchanged changes. */
     private void triangle() {
         connect();
         friend = lab.peer(false);
@@ -38,7 +38,7 @@ class LazyLinksTest extends SessionFixture {
         return Lab.knows(peer, "cars", "c" + written);
     }
 
-    /** Entries that brought something. */
+    /** Returns the number of entries that contained new data. */
     private long brought() {
         return lab.sent.stream()
                 .flatMap(frame -> frame.messages().stream())
@@ -118,7 +118,7 @@ class LazyLinksTest extends SessionFixture {
         }
     }
 
-    /** Each answer to a NEED comes with word of newer changes. */
+    /** Each response to a NEED arrives with an announcement of newer changes. */
     @Test
     @Tag("slow")
     void it_comes_although_the_changes_never_pause() {

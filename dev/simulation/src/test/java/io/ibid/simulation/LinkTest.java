@@ -29,7 +29,7 @@ class LinkTest extends SessionFixture {
         lab.write(b, t -> Lab.set(t, "cars", "c", "x", 2));
         lab.run(100);
         assertThat(Lab.field(a, "cars", "c", "x")).isEqualTo("2");
-        // What came from a remote peer does not go back to it.
+        // A change from a remote peer is not sent back to it.
         assertThat(lab.commits.stream().filter(line -> line.contains("unit"))).hasSize(4);
     }
 
@@ -52,7 +52,7 @@ class LinkTest extends SessionFixture {
     }
 
     /**
-     * Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer answers each one with
+     * Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer responds to each one with
      * ERROR.
      */
     @Test

@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Causal order as a story: Bob has lost his cat and finds it again, and nobody may read "great news" under the first
- * post alone.
+ * An example of causal order. Bob has lost his cat and finds it again, and no peer may show "great news" under the
+ * first post alone.
  */
 class LostCatTest extends SessionFixture {
     private static final String POSTS = "SELECT * FROM `posts`";
@@ -25,7 +25,7 @@ class LostCatTest extends SessionFixture {
         lab.run(1_000);
     }
 
-    /** What each of its commits has made visible. */
+    /** Returns the posts that were visible after each of the peer's commits. */
     private List<String> shown(SimulatedPeer peer) {
         return lab.commits.stream()
                 .filter(line -> line.startsWith(peer.address()))

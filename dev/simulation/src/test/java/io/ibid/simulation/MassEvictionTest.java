@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Subscribed documents come back however many are evicted at once, and nobody is accused of breaking the protocol. */
+/** Subscribed documents come back however many are evicted at once, and no peer reports a protocol violation. */
 class MassEvictionTest extends SessionFixture {
     private static final int CARS_EVICTED = 300;
     private static final Tuning FEW_IN_RESUME = Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 10);
@@ -84,8 +84,8 @@ class MassEvictionTest extends SessionFixture {
     }
 
     /**
-     * The device has only staged the cars when the server compares, and would take the server to hold what came from
-     * there.
+     * The device has only staged the cars when the server compares, and would assume that the server holds the
+     * documents that came from it.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

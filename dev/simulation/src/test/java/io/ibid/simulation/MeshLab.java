@@ -79,7 +79,7 @@ final class MeshLab {
         return neighbors(a).stream().anyMatch(neighbor -> neighbor.key().equals(b.peerKey()));
     }
 
-    /** Of the first candidate. */
+    /** Returns the status of the first candidate. */
     static CandidateStatus status(SimulatedPeer peer) {
         return database(peer).chooser().statuses().getFirst();
     }

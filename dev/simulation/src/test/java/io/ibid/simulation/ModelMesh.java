@@ -72,10 +72,10 @@ final class ModelMesh {
     }
 
     /**
-     * What a peer with a login wants and may do.
+     * The subscriptions and permissions of a peer with a login.
      *
-     * @param claimed what it announces; null for a peer of version 0.2, which announces no rights and ignores those of
-     *     others
+     * @param claimed the rights that it announces; null for a peer of version 0.2, which announces no rights and
+     *     ignores those of others
      */
     record Role(
             SubscriptionSummary subscriptions,
@@ -185,7 +185,7 @@ final class ModelMesh {
         time.runUntil(time.nowUs() + ms * 1_000);
     }
 
-    /** Runs until nobody has dialed or closed a link for half a minute, and returns the seconds before that. */
+    /** Runs until no peer has dialed or closed a link for half a minute, and returns the seconds before that. */
     int settle(int secondsMax) {
         int quietSince = 0;
         for (int second = 1; second <= quietSince + 30; second++) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The memory of what remote peers send. A simulated heap is tiny, so the least limits apply: 32 MiB for a message, 16
- * MiB for subscriptions.
+ * The memory that the messages of remote peers use. A simulated heap is tiny, so the lowest limits apply: 32 MiB for a
+ * message, 16 MiB for subscriptions.
  */
 @Tag("slow")
 class ParsedMessagesTest {

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The power goes at every moment of a change that is written in parts, with and without a bulk write: afterwards there
- * is all of it, or nothing.
+ * Cuts the power at every moment of a change that is written in parts, with and without a bulk write. Afterwards the
+ * store has all of the change or none of it.
  */
 @Tag("slow")
 class PartsUnderPowerCutTest {
@@ -44,7 +44,7 @@ class PartsUnderPowerCutTest {
     private static final int DOCUMENTS = 60;
     private static final long BATCH_BYTES = 3_000;
 
-    /** The power goes before the operation with this number; writes and syncs count, from 1. */
+    /** The power fails before the operation with this number. Writes and fsyncs count, from 1. */
     static final class FailingPower implements Storage {
         private final PowerCutStorage disk;
         private final int cutBefore;
@@ -215,7 +215,7 @@ class PartsUnderPowerCutTest {
         assertThat(nothing).isGreaterThan(20);
     }
 
-    /** Whether the change is there; opening loses power as well, several times. */
+    /** Returns whether the change has survived. The power also fails several times while the store opens. */
     private static boolean held(PowerCutStorage first, long seed, List<String> after) {
         PowerCutStorage disk = first;
         for (int cutBefore = 1; cutBefore < 4; cutBefore++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A write costs a server nothing for the devices that may not read it, whatever they subscribe to. */
+/** A write costs a server nothing for the devices that may not read it, regardless of their subscriptions. */
 @Tag("slow")
 class PermissionFanoutTest {
     private static final int DEVICES = 20;

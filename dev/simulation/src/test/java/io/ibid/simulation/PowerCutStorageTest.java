@@ -145,7 +145,7 @@ final class PowerCutStorageTest {
                         IbidException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
-    /** Appends batches of two keys each, of which no one may be found alone. */
+    /** Appends batches of two keys each, neither of which may be found without the other. */
     private static void write(PowerCutStorage storage, int batches) {
         for (int i = 0; i < batches; i++) {
             int number = batches(storage);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What peers see of the mesh, by what their neighbours tell them. */
+/** The view of the mesh that peers build from their neighbours' presence records. */
 class PresenceTest {
     private static final int CHANNEL = 1;
     private static final long REST_MS = 60_000;
@@ -43,7 +43,7 @@ class PresenceTest {
                 .introduce(new PeerDescription("device " + peer.number(), "Linux", "1", metadata));
     }
 
-    /** Its own links, and of each other peer what it has told and its links: {@code [1] 1{}[0, 2] 2{}[1]}. */
+    /** Returns the peer's own links, and each other peer's metadata and links: {@code [1] 1{}[0, 2] 2{}[1]}. */
     private static String seen(SimulatedPeer peer) {
         PresenceGraph graph = graph(peer);
         StringBuilder seen = new StringBuilder(links(graph.connections()));
@@ -297,7 +297,8 @@ class PresenceTest {
     }
 
     /**
-     * Links break in every way, devices die, forget the time and come back, some for longer than others remember them.
+     * Links break in every way, and devices crash, lose their clock and return, some after their presence records have
+     * expired.
      */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
@@ -353,7 +354,8 @@ class PresenceTest {
     }
 
     /**
-     * What a peer should see, by what each peer knows of its own links; one that broke a rule may still be kept away.
+     * Returns the expected view, computed from each peer's own links. A peer that violated the protocol may still be
+     * blocked.
      */
     private String truth(SimulatedPeer own) {
         List<SimulatedPeer> reached = new ArrayList<>(List.of(own));

@@ -25,7 +25,7 @@ final class RadioLab {
         return device;
     }
 
-    /** In one transaction, of a kilobyte each. */
+    /** Writes manuals of a kilobyte each, in one transaction. */
     void writeManuals(SimulatedPeer writer, int count) {
         lab.write(writer, transaction -> {
             for (int i = 0; i < count; i++) {
@@ -38,7 +38,7 @@ final class RadioLab {
         return Lab.knows(reader, "manuals", "m0");
     }
 
-    /** Of the device's links, as presence shows them. */
+    /** Returns the transports of the device's links, as presence shows them. */
     static List<String> transports(SimulatedPeer device) {
         return MeshLab.database(device).presence().connections().stream()
                 .map(Connection::transport)

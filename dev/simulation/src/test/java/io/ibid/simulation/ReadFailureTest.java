@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads that fail for a while abort tasks of the loop. The database must neither stop nor forget what those tasks were
- * about to do.
+ * Reads that fail for a while abort tasks of the loop. The database must neither stop nor lose the pending work of
+ * those tasks.
  */
 @Tag("slow")
 class ReadFailureTest extends SessionFixture {

@@ -93,7 +93,7 @@ class ReadOnlyRelayTest {
         lab.start(peer, List.of(dials), QUERIES);
     }
 
-    /** No peer warns or refuses a change, and every store is intact. */
+    /** Runs the scenario, and checks that no peer warns or rejects a change, and that every store is intact. */
     private void quietly(Runnable scenario) {
         lab.recordFrames();
         assertThat(Warnings.of("io.ibid.core", scenario)).isEmpty();

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two peers who have never met, or have lost their place, and have much in common all the same. */
+/** Two peers that have never met, or have lost their resume tokens, and yet have many documents in common. */
 class ReconcileTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private SimulatedPeer friend;
 
-    /** Device and friend have so many cars of the server, which is gone. */
+    /** Gives the device and a second peer {@code count} cars of the server, which then leaves. */
     private void twoCopies(int count, String query) {
         server = lab.peer(true);
         device = lab.peer(false);
@@ -73,7 +73,7 @@ class ReconcileTest extends SessionFixture {
                 .sum();
     }
 
-    /** What is said of one query, without the frames around it. */
+    /** Returns the bytes of the messages about each query, without the frames around them. */
     private List<Integer> bytesPerQuery() {
         SortedMap<String, Integer> bytes = new TreeMap<>();
         for (Lab.Sent frame : lab.sent) {
@@ -141,7 +141,7 @@ class ReconcileTest extends SessionFixture {
         assertThat(Lab.field(friend, "cars", "id-100049", "field0")).isNotEqualTo("nothing");
     }
 
-    /** The next query is opened while the sender still looks up what is wanted of the one before. */
+    /** The next query is opened while the sender still looks up the requested documents of the previous one. */
     @Test
     void several_queries_are_compared_one_after_the_other() {
         String bikes = "SELECT * FROM `bikes`";
@@ -171,7 +171,10 @@ class ReconcileTest extends SessionFixture {
         assertThat(Lab.field(device, "boats", "only", "x")).isEqualTo("1");
     }
 
-    /** Nobody has seen it leave, and there is no token to ask by: it is among what only the device has. */
+    /**
+     * No session has seen the document leave the query, and there is no resume token. It is among the documents that
+     * only the device has.
+     */
     @Test
     void an_old_version_that_only_the_receiver_selects_is_brought_up_to_date() {
         twoCopies(20, BLUE);
@@ -225,7 +228,7 @@ class ReconcileTest extends SessionFixture {
         assertThat(messages()).noneMatch(message -> message instanceof Message.Fault);
     }
 
-    /** What the run is like without the rule. */
+    /** The same run with the rule disabled. */
     @Test
     void numbers_alone_do_not_tell_sets_apart() {
         try (Tuning.Scope broken = Ablation.RECONCOUNT.install()) {

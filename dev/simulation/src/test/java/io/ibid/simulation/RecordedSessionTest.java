@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Sessions that earlier versions have had, frame by frame, with what each said: every later version must understand
- * them alike. A file is never changed; a version that speaks otherwise adds one, made with
+ * Recorded sessions of earlier versions, frame by frame with their decoded messages. Every later version must decode
+ * them in the same way. A file is never changed. A version that changes the protocol adds one, made with
  * {@code -Dibid.corpus.session=NAME}.
  */
 class RecordedSessionTest extends SessionFixture {
@@ -70,7 +70,7 @@ class RecordedSessionTest extends SessionFixture {
         }
     }
 
-    /** Records what peers of this version say to each other. */
+    /** Records a session between peers of this version. */
     @Test
     @EnabledIfSystemProperty(named = "ibid.corpus.session", matches = ".+")
     void a_session_of_this_version_is_kept() throws IOException {
@@ -103,7 +103,7 @@ class RecordedSessionTest extends SessionFixture {
         lab.run(5_000);
     }
 
-    /** Those who only gave word of changes are asked for one. */
+    /** Peers that only announced changes are asked for one. */
     private void aMeshWhereOneIsGone() {
         friend = lab.peer(false);
         lab.start(friend, List.of(server, device), CARS);
@@ -120,7 +120,7 @@ class RecordedSessionTest extends SessionFixture {
         device.die(false);
     }
 
-    /** First one of a few, so that a filter is shorter; then one of many, so that a list is. */
+    /** First one document of a few, so that a filter is shorter, and then one of many, so that a list is shorter. */
     private void aQueryThatDocumentsHaveLeft() {
         String large = "SELECT * FROM `bikes` WHERE `bikes`.`size` > 3";
         lab.start(server, List.of());
@@ -141,7 +141,7 @@ class RecordedSessionTest extends SessionFixture {
         }
     }
 
-    /** The sender dies when the first piece has come, and is back soon. */
+    /** The sender crashes when the first piece has arrived, and restarts soon. */
     private void aDownloadThatBreaksOff() {
         lab.write(server, t -> {
             Lab.insert(t, "books", "a", "text", "short");
@@ -158,7 +158,7 @@ class RecordedSessionTest extends SessionFixture {
         device.die(false);
     }
 
-    /** Two who have no server, one of them away for longer than the other remembers. */
+    /** Two peers without a server, one of which is offline for longer than the other keeps its tombstones. */
     private void forgottenDeletions() {
         SimulatedPeer one = lab.peer(false);
         SimulatedPeer other = lab.peer(false);
@@ -206,7 +206,7 @@ class RecordedSessionTest extends SessionFixture {
         lab.run(500);
     }
 
-    /** The frames, each with a line for every message in it. */
+    /** Returns the frames, each with a line for every message in it. */
     private String told(List<String> sent) {
         TreeMap<String, FrameReader> readers = new TreeMap<>();
         StringBuilder told = new StringBuilder();

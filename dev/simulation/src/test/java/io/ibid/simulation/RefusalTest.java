@@ -10,7 +10,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a receiver does not take is counted and named, so that nobody's writes are missing without a word. */
+/** A receiver counts and names the changes that it rejects, so that no write is lost silently. */
 class RefusalTest extends SessionFixture {
     private static final long HOUR_MS = 3_600_000;
 

@@ -11,7 +11,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A remote peer that shows an older version than ours gets ours, even if the link or the process dies between. */
+/**
+ * A remote peer that sends an older version receives the newer one, even if the link or the process fails in between.
+ */
 class RepairTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
@@ -27,7 +29,10 @@ class RepairTest extends SessionFixture {
         }
     }
 
-    /** The device has taken what the friend sent, so it knows that the friend is behind, and has it on disk. */
+    /**
+     * Matches the frame by which the device has durably accepted the friend's version, and so knows that the friend is
+     * behind.
+     */
     private boolean isAnswer(Lab.Sent frame, SimulatedPeer friend) {
         return frame.from().equals(device.address())
                 && frame.to().equals(friend.address())
@@ -35,9 +40,9 @@ class RepairTest extends SessionFixture {
     }
 
     /**
-     * Friend and device know each other, and the device is away when the friend gets the document from the server. Then
-     * the device gets it and changes it, so that the friend will offer an old copy to somebody who knows better. Its
-     * subscription does not select the new one.
+     * Sets up a friend with an outdated copy. The device is offline when the friend gets the document from the server.
+     * The device then gets it and changes it, so that the friend will offer an old copy to a peer with a newer one. The
+     * friend's subscription does not select the new version.
      */
     private SimulatedPeer friendWithAStaleCopy() {
         return friendWithStaleCopies(List.of("c"));
@@ -65,7 +70,10 @@ class RepairTest extends SessionFixture {
         return friend;
     }
 
-    /** The device knows what the friend lacks, and loses power before it could send it. Gives the friend's store. */
+    /**
+     * Cuts the device's power after it has learned what the friend lacks, but before it sends that. Returns the
+     * friend's store.
+     */
     private StoreId restartBeforeTheRepairArrives(SimulatedPeer friend) {
         lab.start(friend, List.of(device), BLUE);
         lab.sent.clear();
@@ -108,7 +116,7 @@ class RepairTest extends SessionFixture {
         requireRepaired(friend, ids);
     }
 
-    /** Those that the device has evicted cannot be sent, and hold up nothing. */
+    /** The documents that the device has evicted cannot be sent, and block nothing. */
     @Test
     @Tag("long")
     void any_number_of_stale_copies_is_repaired_after_a_restart() {
@@ -138,8 +146,8 @@ class RepairTest extends SessionFixture {
     }
 
     /**
-     * Only the server knows still that the document was deleted. The old copy alone would make no commit there; with
-     * something new it does.
+     * Only the server still has the tombstone. The old copy alone would cause no commit there, but together with a new
+     * change it does.
      */
     @Test
     void a_stale_copy_is_repaired_when_it_comes_with_something_new() {

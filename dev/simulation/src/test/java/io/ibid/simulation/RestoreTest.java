@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A device whose folder was put back to an older state: nothing that others have is lost, and nothing that it writes is
- * dropped.
+ * A device whose folder was restored to an older state. No change that other peers have is lost, and none of its new
+ * writes is dropped.
  */
 class RestoreTest {
     private static final String CARS = "SELECT * FROM cars";
@@ -35,7 +35,7 @@ class RestoreTest {
         lab.run(1_000);
     }
 
-    /** Goes back to before what the other peer has seen already. */
+    /** Restores a state that is older than the one that the other peer has seen. */
     private void restore(boolean isNoticed) {
         PowerCutStorage backup = one.disk().copy(7);
         lab.write(one, t -> Lab.insert(t, "cars", "after", "color", "blue"));
@@ -69,7 +69,8 @@ class RestoreTest {
     }
 
     /**
-     * The write has come back from a neighbour, so only its actor says whose it is, and a restored store has another.
+     * The write has come back from a neighbour, so only its actor identifies its author, and a restored store has
+     * another actor.
      */
     @Test
     void an_eviction_after_a_restore_retains_the_former_stores_undelivered_write() {
@@ -133,7 +134,7 @@ class RestoreTest {
         StoreId before = storeId(one);
         restore(false);
         assertThat(storeId(one)).isEqualTo(before);
-        // As many commits as the remote peer has seen, but others.
+        // As many commits as the remote peer has seen, but different ones.
         lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));
         lab.write(one, t -> Lab.insert(t, "cars", "new2", "color", "green"));
         lab.run(10_000);

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Remote peers that stay away for a month: nothing is kept about them, and nothing is lost when they come back. */
+/** Remote peers that stay offline for a month. Their state is purged, and nothing is lost when they return. */
 class RetentionTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
-    /** What makes no commit is published with the next one. */
+    /** Lets days pass. A change that makes no commit is published with the next commit. */
     private void passDays(int days, SimulatedPeer... writers) {
         lab.run(days * DAY_MS);
         for (SimulatedPeer writer : writers) {
@@ -51,7 +51,7 @@ class RetentionTest extends SessionFixture {
         assertThat(tokens(peer)).isEqualTo(remotePeers);
     }
 
-    /** Of the two that have forgotten each other, each has changed and deleted something meanwhile. */
+    /** Two peers have purged their state about each other, and each has changed and deleted documents meanwhile. */
     @Test
     void two_that_forgot_each_other_after_a_month_agree_again_and_send_little() {
         connect();
@@ -85,7 +85,7 @@ class RetentionTest extends SessionFixture {
         assertThat(bytes).isLessThan(first / 5);
     }
 
-    /** Its folder still has the token, the server does not know it any more. */
+    /** The device's folder still has the resume token, but the server no longer knows it. */
     @Test
     @Tag("slow")
     void a_device_that_was_off_for_a_month_does_not_bring_back_what_was_deleted_meanwhile() {

@@ -65,8 +65,8 @@ class RollbackTest extends SessionFixture {
     }
 
     /**
-     * The bystander's resume token is valid in both histories, so it takes the server's write before the rollback is
-     * found.
+     * The bystander's resume token is valid in both histories, so it accepts the server's write before the rollback is
+     * detected.
      */
     @Test
     void a_server_has_passed_its_write_on_before_the_device_returns() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** The tests of the tests: a run in which one rule is left out must be found out, and only because it is left out. */
+/** Tests the oracles: they must detect a run in which one rule is disabled, and only because it is disabled. */
 @Tag("slow")
 class RuleTest {
     private static final int SEEDS = 100;
@@ -28,7 +28,7 @@ class RuleTest {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    /** Those that the histories of single documents or the failovers of a cluster find out have their own tests. */
+    /** The rules that the histories of single documents or the failovers of a cluster check have their own tests. */
     static Stream<Rule> rules() {
         return Arrays.stream(Rule.values())
                 .filter(rule -> rule != Rule.NOFENCE)
@@ -39,8 +39,8 @@ class RuleTest {
     }
 
     /**
-     * The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is
-     * missing in it.
+     * The same run with the rule enabled must hold every invariant. Otherwise the run itself would be wrong, and not
+     * the missing rule.
      */
     @ParameterizedTest
     @MethodSource("rules")
@@ -52,7 +52,7 @@ class RuleTest {
                 .isNull();
     }
 
-    /** What is never said was never tried. */
+    /** A message type that is never sent is never tested. */
     @Test
     void scenarios_keep_every_invariant_and_with_a_few_storms_reach_every_kind_of_message() {
         TreeSet<String> said = new TreeSet<>();
@@ -65,7 +65,8 @@ class RuleTest {
     }
 
     /**
-     * One seed after the other: most rules are missed in the first runs, and those begun ahead would be for nothing.
+     * Runs the seeds sequentially, because most missing rules are detected in the first runs, and parallel runs would
+     * be wasted.
      */
     private static SimulationRun.Report firstWrong(Rule rule) {
         for (long seed = 0; seed < SEEDS; seed++) {

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Sync scopes: what a device sends, and to whom. They say nothing about what it takes. */
+/** Sync scopes limit what a device sends, and to which peers. They do not limit what it accepts. */
 class ScopeTest extends SessionFixture {
     private static final String SECRET = "secret";
 
     private SimulatedPeer friend;
 
-    /** A device that dials a server and a small peer, which both want its cars. */
+    /** Sets up a device that dials a server and a small peer, which both subscribe to its cars. */
     private void star() {
         server = lab.peer(true);
         friend = lab.peer(false);
@@ -161,7 +161,7 @@ class ScopeTest extends SessionFixture {
     }
 
     /**
-     * The server's own change makes the device owe it the newer version, out of turn; only the scope keeps that away.
+     * The server's own change makes the device queue a repair with the newer version, which only the scope withholds.
      */
     @Test
     void a_scope_that_opens_lets_through_what_was_owed_and_kept_away() {
@@ -179,7 +179,7 @@ class ScopeTest extends SessionFixture {
         assertThat(Lab.field(server, "cars", "c", "color")).isEqualTo("green");
     }
 
-    /** Nobody tells of the filter of a collection that nobody wants just now. */
+    /** No peer announces the filter of a collection that has no subscriber at the moment. */
     @Test
     void a_scope_that_opens_while_a_query_is_cancelled_loses_nothing() {
         star();
@@ -196,7 +196,7 @@ class ScopeTest extends SessionFixture {
     }
 
     /**
-     * The token's tag is as open as the scope is again; only what was skipped between tells that something is missing.
+     * The token's tag matches the reopened scope, so only the documents skipped in between show that data is missing.
      */
     @Test
     void a_scope_that_closes_and_opens_around_a_broken_link_loses_nothing() {

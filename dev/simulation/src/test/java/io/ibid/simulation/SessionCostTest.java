@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a session costs, in bytes, round trips and waiting. */
+/** The cost of a session, in bytes, round trips and waiting. */
 class SessionCostTest extends SessionFixture {
     @Test
     void a_change_of_one_field_costs_its_value_and_at_most_64_bytes_with_its_cut_and_ack() {
@@ -90,7 +90,7 @@ class SessionCostTest extends SessionFixture {
                 .satisfies(bytes -> assertThat(bytes).isLessThanOrEqualTo(150));
     }
 
-    /** Its sender has had no time to note where it stands, and would begin from nothing. */
+    /** The sender has had no time to record its position, and would start from the beginning. */
     @Test
     @Tag("slow")
     void who_is_cut_off_right_after_the_first_backfill_does_not_send_it_back() {

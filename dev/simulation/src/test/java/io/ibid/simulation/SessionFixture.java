@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.slf4j.LoggerFactory;
 
-/** What the scenarios between two or three peers have in common. */
+/** The shared setup of the scenarios between two or three peers. */
 class SessionFixture {
     static final String CARS = "SELECT * FROM `cars`";
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Scenarios between two or three peers: what is said, and in which order. */
+/** Scenarios between two or three peers, which check the messages and their order. */
 class SessionTest extends SessionFixture {
     @Test
     void a_document_goes_both_ways() {

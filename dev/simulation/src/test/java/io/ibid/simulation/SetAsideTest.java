@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SetAsideTest extends DegradationFixture {
     private static final DocumentKey SECRET = new DocumentKey("cars", DocumentId.of(Value.of("secret")));
 
-    /** The server refuses changes of the document "secret". */
+    /** The server rejects changes of the document "secret". */
     private void connectGuarded(Lab where) {
         lab = where;
         server = lab.peer(true);
@@ -168,7 +168,7 @@ class SetAsideTest extends DegradationFixture {
         assertNothingIsSetAside();
     }
 
-    /** Each round kills one side a millisecond later, from before the refusal until after its report. */
+    /** Each round kills one side a millisecond later, from before the rejection until after its report. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void no_crash_loses_a_refusal(boolean killsServer) {

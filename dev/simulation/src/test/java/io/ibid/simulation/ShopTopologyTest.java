@@ -125,7 +125,7 @@ class ShopTopologyTest {
         assertShopsAreConnected(start(seed));
     }
 
-    /** Every till would like a link of its own to the manager, who alone may write the menu. */
+    /** Every till would prefer a link of its own to the manager, who alone may write the menu. */
     @ParameterizedTest
     @MethodSource("seeds")
     void a_manager_who_may_do_everything(int seed) {

@@ -13,7 +13,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only the large contents that need the object store wait for it. */
+/** Only the large blobs that need the object store wait for it. */
 class SilentObjectStoreTest {
     private final Fixture fixture = new Fixture();
 

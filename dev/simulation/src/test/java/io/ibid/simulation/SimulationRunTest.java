@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the
- * end.
+ * Peers that write, sync and fail in virtual time. No change may be lost, partly visible or out of order, and all peers
+ * must converge.
  */
 class SimulationRunTest {
 
-    /** Failing disks are what these runs are made of; their log would fill pages. */
+    /** Disks fail often in these runs, and their log would fill pages. */
     @BeforeAll
     static void be_quiet() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
@@ -72,7 +72,7 @@ class SimulationRunTest {
     }
 
     /**
-     * In this storm a full disk refuses the mark that precedes a store's first write, and the unit is decided again.
+     * In this storm a full disk rejects the mark that precedes a store's first write, and the unit is decided again.
      */
     @Test
     @Tag("slow")

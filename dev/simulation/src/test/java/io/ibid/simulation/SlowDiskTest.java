@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A link breaks while its last unit is on its way to the disk, and the next session is there first. The documents of
- * that unit are neither staged nor visible then; a sender that is not told of them never says that they have left the
- * query.
+ * A link breaks while its last unit is being written, and the next session starts before the write ends. The documents
+ * of that unit are then neither staged nor visible. A sender that does not learn of them never reports that they have
+ * left the query.
  */
 class SlowDiskTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";

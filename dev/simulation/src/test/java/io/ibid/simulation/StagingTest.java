@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What has arrived and is not whole yet takes bounded room, however many remote peers send it. */
+/** Incomplete transfers use bounded space, however many remote peers send them. */
 class StagingTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final int DOCUMENTS = 300;
@@ -74,7 +74,7 @@ class StagingTest extends SessionFixture {
         assertThat(most).as("documents staged at a time").isBetween(DOCUMENTS, 900);
     }
 
-    /** Two transactions of 8 MB, each 160 seconds in flight, and room for one. */
+    /** Two transactions of 8 MB, each 160 seconds in flight, and space for only one. */
     @Test
     @Tag("slow")
     void a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others() {

@@ -245,7 +245,7 @@ class StoreThresholdTest {
 
     // ---- failures
 
-    /** Runs something on a new store. */
+    /** Runs an action on a new store. */
     private static void withStore(Consumer<Store> use) {
         try (Store store = PartsUnderPowerCutTest.open(new PowerCutStorage(1), 1)) {
             use.accept(store);
@@ -316,7 +316,7 @@ class StoreThresholdTest {
         }
     }
 
-    /** A storage that shows each batch before it writes it. */
+    /** A storage that passes each batch to a listener before it writes the batch. */
     private record Watched(Storage storage, Consumer<Batch> watcher) implements Storage {
         @Override
         public Snapshot snapshot() {
@@ -473,7 +473,7 @@ class StoreThresholdTest {
         }
     }
 
-    /** What a device writes about itself when it has these collections and subscribes to them. */
+    /** Returns the small peer info of a device that has these collections and subscribes to them. */
     private static Row smallPeerInfo(String... collections) {
         Lab lab = new Lab();
         SimulatedPeer server = lab.peer(true);

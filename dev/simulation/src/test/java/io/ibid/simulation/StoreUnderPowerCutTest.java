@@ -37,12 +37,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a store finds on a disk that lost power: everything acknowledged, nothing in part, and itself intact. */
+/** After a power cut, a store is intact, and has every acknowledged commit and no partial one. */
 class StoreUnderPowerCutTest {
 
     private static final StoreId SENDER = new StoreId(3, 4);
 
-    /** One life of a store after another on one disk, with what each commit must look like. */
+    /** Successive processes of a store on one disk, with the expected content of each commit. */
     private static final class Lives {
         final Random random;
         final TreeMap<Long, List<String>> contentByCommit = new TreeMap<>();
@@ -85,7 +85,10 @@ class StoreUnderPowerCutTest {
             return Store.open(disk, new StoreIdentity("power", key), clock, randomness);
         }
 
-        /** A transaction over two collections, with a token; published and acknowledged only after a sync. */
+        /**
+         * Writes a transaction over two collections, with a token. It is published and acknowledged only after an
+         * fsync.
+         */
         void write(boolean sync) {
             Transaction tx = store.head().transaction(WriteSettings.STANDARD);
             for (int i = random.nextInt(4); i >= 0; i--) {
@@ -136,7 +139,7 @@ class StoreUnderPowerCutTest {
             return content;
         }
 
-        /** Starts the next life and holds it to what the last one promised. */
+        /** Starts the next process, and checks that it has every commit that the last one acknowledged. */
         void restart(PowerCutStorage next) {
             store.close();
             disk = next;
@@ -199,7 +202,8 @@ class StoreUnderPowerCutTest {
     }
 
     /**
-     * The failed commit may be there or not; if it is, it is whole, which the check and the transaction's shape tell.
+     * The failed commit may or may not be present. If it is, the integrity check and the transaction's shape verify
+     * that it is whole.
      */
     private static void reopenAfterUnknownOutcome(Lives lives) {
         lives.store.close();

@@ -9,12 +9,12 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A login that arrives while the one before it still evicts what it may not read. */
+/** A login that arrives while the previous login is still evicting the documents that it may not read. */
 class SupersededLoginTest {
 
     private static final int DOCUMENTS = 100;
 
-    /** The wider login brings back what the narrower one evicts, so that sweep would never reach an end. */
+    /** The wider login brings back the documents that the narrower one evicts, so that sweep would never end. */
     @Test
     void a_wider_login_ends_the_sweep_of_a_narrower_one() {
         try (Tuning.Scope scope = Tuning.production()

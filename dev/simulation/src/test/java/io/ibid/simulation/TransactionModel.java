@@ -73,7 +73,7 @@ final class TransactionModel {
     private MemoryStorage scratch = new MemoryStorage();
     private Store store;
     private TreeMap<Long, Document> committed = new TreeMap<>();
-    /** What the open transaction sees. */
+    /** The documents that the open transaction sees. */
     private TreeMap<Long, Document> expected = new TreeMap<>();
 
     TransactionModel(long seed) {

@@ -44,8 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a till has written stays until it is delivered or given up, through refusals, narrower logins and changes of
- * user.
+ * A till's writes stay until they are delivered or discarded, through rejections, narrower logins and changes of user.
  */
 class UndeliveredWorkTest {
     private static final Permissions READ_ONLY = SimulatedAuthority.permit(PHOTOS, "true", "false");
@@ -94,7 +93,7 @@ class UndeliveredWorkTest {
         return Lab.head(till);
     }
 
-    /** As the SDK's wait decides it. */
+    /** Returns whether the commit is synced, by the same rule as the SDK's wait. */
     private boolean isSynced(long commit) {
         return MeshOracle.acknowledged(Lab.process(till), server) >= commit
                 && database().sync().status().isDelivered(commit);
@@ -252,7 +251,10 @@ class UndeliveredWorkTest {
         assertThat(isSynced(refused)).isFalse();
     }
 
-    /** A deletion removes only what its author has seen. So nobody can tell whether the server has this tombstone. */
+    /**
+     * A deletion removes only the changes that its author has seen. So the till cannot determine whether the server has
+     * this tombstone.
+     */
     @Test
     void a_forbidden_draft_that_is_deleted_again_holds_nothing_back_and_removes_nothing() {
         annIsOffline(READ_ONLY);
@@ -590,7 +592,7 @@ class UndeliveredWorkTest {
         assertThat(shops.wasSent(till, "a secret")).isFalse();
     }
 
-    /** If the tombstone stayed, every new remote peer would be offered it, and would refuse it. */
+    /** If the tombstone stayed, every new remote peer would be offered it, and would reject it. */
     @Test
     void a_delivered_deletion_that_may_no_longer_be_read_holds_nothing_back_after_a_restore() {
         PowerCutStorage backup = server.disk().copy(7);

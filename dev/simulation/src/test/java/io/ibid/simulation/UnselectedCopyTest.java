@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A copy that has left the device's subscription goes when the document is deleted elsewhere. */
+/** A copy that has left the device's subscription is removed when the document is deleted elsewhere. */
 class UnselectedCopyTest extends SessionFixture {
     private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `status` != 'COMPLETE'";
     private static final String MENU = "SELECT * FROM `menu`";

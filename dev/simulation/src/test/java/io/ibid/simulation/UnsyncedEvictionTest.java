@@ -324,8 +324,8 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     /**
-     * The eviction was confirmed before the neighbour took the copies, and the link breaks before the device hears that
-     * it has.
+     * The eviction was confirmed before the neighbour accepted the copies, and the link breaks before the device learns
+     * that it has.
      */
     @Test
     void subscribed_documents_return_from_a_neighbour_that_took_their_copies_and_then_unsubscribed() {

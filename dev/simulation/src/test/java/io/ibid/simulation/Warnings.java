@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What a scenario puts into the log. */
+/** Collects the warnings that a scenario logs. */
 final class Warnings {
     private Warnings() {}
 

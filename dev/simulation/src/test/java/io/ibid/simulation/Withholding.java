@@ -15,7 +15,7 @@ final class Withholding implements Interceptor {
     private final List<Runnable> held = new ArrayList<>();
     private Predicate<Message> isHeld = message -> false;
 
-    /** Before the peer starts. */
+    /** Must be created before the peer starts. */
     Withholding(SimulatedPeer peer) {
         peer.interceptor = () -> this;
     }
@@ -24,7 +24,7 @@ final class Withholding implements Interceptor {
         isHeld = messages;
     }
 
-    /** Sends what was held, and holds nothing more. */
+    /** Sends the withheld messages, and withholds no further ones. */
     void release() {
         isHeld = message -> false;
         held.forEach(Runnable::run);

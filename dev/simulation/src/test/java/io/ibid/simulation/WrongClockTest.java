@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A clock that is wrong by years, on either side and in either direction, heals once it is corrected. */
+/** Sync recovers once a clock that is wrong by years is corrected, on either side and in either direction. */
 class WrongClockTest extends DegradationFixture {
     private void assertAllSynced() {
         assertThat(degradations(device)).isEmpty();

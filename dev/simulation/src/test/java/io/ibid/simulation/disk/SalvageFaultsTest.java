@@ -151,7 +151,7 @@ class SalvageFaultsTest {
 
     private record Outcome(List<Long> missing, List<Long> listed, boolean hasNewId) {}
 
-    /** Opens the folder, and asserts that the store is sound and has lost nothing in silence. */
+    /** Opens the folder, and asserts that the store is intact and has reported every loss. */
     private Outcome outcome(SimulatedFolder folder) {
         try (Storage storage = open(folder);
                 Store store = Store.open(storage, identity, clock, randomness);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the store of sorted files does with disk space and memory, and when either runs out. */
+/** How the store of sorted files uses disk space and memory, and how it behaves when either runs out. */
 @Tag("slow")
 class SortedStorageTest {
     private static final int ENTRIES = 4_000;

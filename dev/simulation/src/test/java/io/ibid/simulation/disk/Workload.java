@@ -41,7 +41,8 @@ final class Workload {
     }
 
     /**
-     * Overwrites, removals or appended keys, and one key that comes and goes under the promise of {@code removeOnce}.
+     * Returns overwrites, removals or appended keys, and one key that is put and removed within the contract of
+     * {@code removeOnce}.
      */
     Batch batch(MemoryStorage model) {
         Batch batch = new Batch();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The tests of the tests: with any rule of the kernel removed, the histories above must find it out. */
+/** Tests the oracle: the random histories must detect the removal of any rule of the kernel. */
 class AblationTest {
 
     @Test

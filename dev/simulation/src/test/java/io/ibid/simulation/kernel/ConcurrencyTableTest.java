@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What two concurrent statements make of one document: each row with either clock ahead and merged in either order. */
+/**
+ * The result of two concurrent statements on one document. Each row runs with either clock ahead, and is merged in
+ * either order.
+ */
 class ConcurrencyTableTest {
 
     private static final String ABSENT = "absent";
@@ -29,10 +32,10 @@ class ConcurrencyTableTest {
     /**
      * One row.
      *
-     * @param base what everybody has before, null for nothing
-     * @param first what one does, while another does {@code second}
-     * @param expectedIfFirstLater what both show when the first had the later clock
-     * @param expectedIfSecondLater what both show when the second had it
+     * @param base the document that both replicas have before, or null
+     * @param first the statement of one replica, while the other runs {@code second}
+     * @param expectedIfFirstLater the document that both show if the first had the later clock
+     * @param expectedIfSecondLater the document that both show if the second had the later clock
      */
     record Row(
             String name,

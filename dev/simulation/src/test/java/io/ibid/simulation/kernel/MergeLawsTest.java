@@ -21,12 +21,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What makes a merge a merge, on the states and deltas of random histories. */
+/** The algebraic laws of merging, checked on the states and deltas of random histories. */
 class MergeLawsTest {
 
     private static final int HISTORIES = 500 * RandomHistoryTest.SCALE;
 
-    /** A history in the middle of its life: nobody has everything. */
+    /** Returns an unfinished history, in which no replica has every change. */
     private static History history(int seed) {
         History history = new History(seed, 3);
         history.runRandomSteps(History.Action.values()[seed % History.Action.values().length]);
@@ -162,7 +162,7 @@ class MergeLawsTest {
         a.edit(dot).set(path("x"), Value.of("a"));
         Document b = new Document();
         b.edit(dot).set(path("x"), Value.of("b"));
-        // Something newer on each side, or neither would look at the other's delta.
+        // Each side needs a newer change, or neither would examine the other's delta.
         a.edit(new Dot(6, new Actor(1, 2))).set(path("y"), Value.of(1));
         b.edit(new Dot(6, new Actor(1, 3))).set(path("z"), Value.of(1));
         Document ab = a.copy();

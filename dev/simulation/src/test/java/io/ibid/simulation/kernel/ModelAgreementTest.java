@@ -26,9 +26,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Histories that an independent model of the design has played, in another language and by other hands: the kernel must
- * show the same after each event, and refuse and accept the same deltas. The file says at its head how it is to be
- * read.
+ * Replays histories from an independent model of the design, which was written in another language. The kernel must
+ * show the same state after each event, and reject and accept the same deltas. The head of the file describes its
+ * format.
  */
 class ModelAgreementTest {
     private static final String FILE = "model-histories.txt";
@@ -133,7 +133,7 @@ class ModelAgreementTest {
         return "applied";
     }
 
-    /** As the file writes it. */
+    /** Returns the document in the file's notation. */
     private String shown(String number) {
         Document document = store(number);
         VersionVector vv = document.vv();

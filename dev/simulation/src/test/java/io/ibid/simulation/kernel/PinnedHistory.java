@@ -15,7 +15,7 @@ import io.ibid.simulation.machine.RunTuning;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
-/** The smallest histories that we know of in which each rule matters: remove the rule, and the oracle objects. */
+/** The smallest known history for each rule in which the oracle fails if the rule is removed. */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts have no state
 enum PinnedHistory {
     A_DELETE_THAT_HAS_SEEN_ONLY_THE_WINNER_MEETS_THE_LOSER(Ablation.LWWDROP, history -> {
@@ -56,7 +56,7 @@ enum PinnedHistory {
     AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Ablation.AMNESIA, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
-        // A merge would rescue a forgotten register, but cannot tell two shares of a counter apart.
+        // A merge would restore a forgotten register, but cannot distinguish two shares of a counter.
         a.run(insert(set("x", 1)), update(increment("n", 5)));
         b.pull(a);
         a.evict();
@@ -158,7 +158,7 @@ enum PinnedHistory {
         this.script = script;
     }
 
-    /** A document that everybody has. */
+    /** Writes a document that every replica has. */
     private static void shared(History history, Statement.Write... writes) {
         history.replica(0).run(insert(writes));
         history.replica(1).pull(history.replica(0));

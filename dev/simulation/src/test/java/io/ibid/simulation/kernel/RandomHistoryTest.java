@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of three to five replicas. After every step each replica must show what the oracle says, and whoever
- * has equal vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs thirty times as
+ * Random histories of three to five replicas. After every step each replica must match the oracle, and replicas with
+ * equal vectors must have equal states. At the end all replicas agree. {@code -Dibid.long=true} runs thirty times as
  * many.
  */
 @Tag("slow")
