@@ -181,8 +181,11 @@ final class Account {
                 case Accepted accepted -> recordSuccess(accepted.login());
                 case Failed failed -> recordFailure(failed.cause());
             }
-            onChanged.run();
-            kept.whenSaved(() -> done.accept(result));
+            try {
+                onChanged.run();
+            } finally { // the loop survives a failed read of the store, and the caller must not wait for ever
+                kept.whenSaved(() -> done.accept(result));
+            }
         }
 
         private boolean renewsFormerUser(ServerLogin login) {

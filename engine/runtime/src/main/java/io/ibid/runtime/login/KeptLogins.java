@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 public final class KeptLogins {
     private static final Logger log = Logs.of(KeptLogins.class);
 
-    private static final long RETRY_MS = 1_000;
+    private static final long RETRY_MS = 3_000;
 
     private final LoginStore store;
     private final Offload offload;
@@ -38,6 +38,9 @@ public final class KeptLogins {
 
     /** The logins that the store holds. */
     private Map<String, ServerLogin> saved;
+
+    /** The logins of the last write, whether or not it has succeeded; null before the first. */
+    private @Nullable Map<String, ServerLogin> attempted;
 
     /** The tasks that wait for the write in flight; null if there is no write in flight. */
     private @Nullable List<Runnable> waiting;
@@ -111,7 +114,9 @@ public final class KeptLogins {
             ServerLogin present = logins.get(each.getKey());
             return present == null || !present.userId().equals(each.getValue().userId());
         });
-        offload.run(() -> writeOrDelete(logins, hasUserLeft), failure -> {
+        boolean isRepeated = logins.equals(attempted);
+        attempted = logins;
+        offload.run(() -> writeOrDelete(logins, hasUserLeft, isRepeated), failure -> {
             onWritten(logins, failure);
             if (!logins.equals(byServer)) {
                 write(tasks);
@@ -123,22 +128,27 @@ public final class KeptLogins {
     }
 
     /** Runs off the loop. A restart must not bring back a user who has left, and deleting needs no free space. */
-    private void writeOrDelete(Map<String, ServerLogin> logins, boolean hasUserLeft) {
+    private void writeOrDelete(Map<String, ServerLogin> logins, boolean hasUserLeft, boolean isRepeated) {
         try {
             store.write(encode(logins));
         } catch (IOException failure) {
             if (hasUserLeft) {
-                delete();
+                delete(isRepeated);
             }
             throw new UncheckedIOException(failure.getMessage(), failure);
         }
     }
 
-    private void delete() {
+    private void delete(boolean isRepeated) {
         try {
             store.delete();
         } catch (IOException e) {
-            log.error("Cannot delete the saved login in {}, so a restart would use it: {}", store, e.getMessage());
+            String message = "Cannot delete the saved login in {}, so a restart would use it: {}";
+            if (isRepeated) {
+                log.debug(message, store, e.getMessage());
+            } else {
+                log.error(message, store, e.getMessage());
+            }
         }
     }
 

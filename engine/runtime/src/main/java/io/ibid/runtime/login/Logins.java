@@ -185,8 +185,11 @@ public final class Logins {
      * @param done runs once a restart can no longer bring the login back
      */
     public void logOut(ServerAddress server, Runnable done) {
-        accountAt(server, false).logOut();
-        kept.whenSaved(done);
+        try {
+            accountAt(server, false).logOut();
+        } finally { // the loop survives a failed read of the store, and the caller must not wait for ever
+            kept.whenSaved(done);
+        }
     }
 
     // ---- dialling
