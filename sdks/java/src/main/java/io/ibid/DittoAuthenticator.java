@@ -168,12 +168,14 @@ public final class DittoAuthenticator {
         return stages.submitBeside(() -> attempt(token, provider), result -> result);
     }
 
-    /** {@link #login(String, DittoAuthenticationProvider)} at the provider of this name. */
+    /** Logs in like {@link #login(String, DittoAuthenticationProvider)}, at the provider of this name. */
     public CompletionStage<LoginResult> login(String token, String provider) {
         return login(token, new DittoAuthenticationProvider(provider));
     }
 
-    /** {@link #login(String, DittoAuthenticationProvider)}; the callback is called on a thread of the SDK. */
+    /**
+     * Logs in like {@link #login(String, DittoAuthenticationProvider)}, and calls the callback on a thread of the SDK.
+     */
     public void login(String token, DittoAuthenticationProvider provider, LoginCallback callback) {
         Objects.requireNonNull(callback, "callback");
         whenLoggedIn(login(token, provider), result -> {
@@ -185,12 +187,16 @@ public final class DittoAuthenticator {
         });
     }
 
-    /** {@link #login(String, DittoAuthenticationProvider, LoginCallback)}. */
+    /**
+     * Logs in like {@link #login(String, DittoAuthenticationProvider, LoginCallback)}, at the provider of this name.
+     */
     public void login(String token, String provider, LoginCallback callback) {
         login(token, new DittoAuthenticationProvider(provider), callback);
     }
 
-    /** {@link #login(String, DittoAuthenticationProvider)}; the callback is called on a thread of the SDK. */
+    /**
+     * Logs in like {@link #login(String, DittoAuthenticationProvider)}, and calls the callback on a thread of the SDK.
+     */
     public void login(String token, DittoAuthenticationProvider provider, LoginCallbackWithClientInfoJSON callback) {
         Objects.requireNonNull(callback, "callback");
         whenLoggedIn(login(token, provider), result -> {
@@ -202,7 +208,10 @@ public final class DittoAuthenticator {
         });
     }
 
-    /** {@link #login(String, DittoAuthenticationProvider, LoginCallbackWithClientInfoJSON)}. */
+    /**
+     * Logs in like {@link #login(String, DittoAuthenticationProvider, LoginCallbackWithClientInfoJSON)}, at the
+     * provider of this name.
+     */
     public void login(String token, String provider, LoginCallbackWithClientInfoJSON callback) {
         login(token, new DittoAuthenticationProvider(provider), callback);
     }
@@ -293,7 +302,7 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * Stops sync and forgets the login. The documents stay on this device. If another user logs in next, those with
+     * Stops sync and discards the login. The documents stay on this device. If another user logs in next, those with
      * undelivered changes are hidden, and are delivered under a login that permits it.
      */
     public void logout() {

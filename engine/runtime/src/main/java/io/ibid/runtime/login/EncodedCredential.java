@@ -64,7 +64,7 @@ public record EncodedCredential(
         if (!isHashOf(own.extension(GRANT_HASH_OID), grant.encode())) {
             throw new MalformedException("the certificate was issued for another grant");
         }
-        // Release 0.2.0 has saved the login of an overlap without the new CA.
+        // Release 0.2.0 saved a login from the overlap of a rotation without the new CA.
         String enclosed = authorities.size() > 1 ? enclosedIn(own) : null;
         EncodedCredential successor = enclosed == null
                 ? null
@@ -121,7 +121,7 @@ public record EncodedCredential(
         throw new MalformedException(invalid);
     }
 
-    /** Whether a certificate's extension vouches for this grant. */
+    /** Returns whether a certificate's extension holds the hash of this grant. */
     public static boolean isHashOf(byte @Nullable [] extension, byte[] encodedGrant) {
         byte[] hash = Sha256.digest().digest(encodedGrant);
         return Arrays.equals(contentOf(extension, hash.length), hash);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * {@link EncodedCredential} in a browser.
  */
 public interface LoginCredential {
-    /** Reads what {@link #addTo} wrote. */
+    /** Reads the fields that {@link #addTo} wrote. */
     @FunctionalInterface
     interface Reader {
         /**
@@ -25,18 +25,18 @@ public interface LoginCredential {
 
     Grant grant();
 
-    /** The enclosed certificate with the new CA; null outside the overlap of a rotation. */
+    /** Returns the enclosed certificate of the new CA; null outside the overlap of a rotation. */
     @Nullable
     LoginCredential successor();
 
-    /** Null if the certificate is from a server that issues none. */
+    /** Returns the attestation in the certificate; null if the server issues none. */
     @Nullable
     Attestation attestation();
 
-    /** The key that signs the server's revocations. */
+    /** Returns the key that signs the server's revocations. */
     PeerKey authorityKey();
 
-    /** The keys of all trusted CAs, the newest first. */
+    /** Returns the keys of all trusted CAs, the newest first. */
     default List<PeerKey> authorityKeys() {
         LoginCredential successor = successor();
         return successor == null ? List.of(authorityKey()) : List.of(successor.authorityKey(), authorityKey());

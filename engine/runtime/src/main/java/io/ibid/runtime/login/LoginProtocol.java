@@ -108,7 +108,7 @@ public final class LoginProtocol {
         return uri + " responded with HTTP status " + status;
     }
 
-    /** Notes that a response has not come in time, and returns the failure. */
+    /** Records that a response has timed out, and returns the failure. */
     ConnectionException onTimeout() {
         hasTimedOut = true;
         return new ConnectionException(

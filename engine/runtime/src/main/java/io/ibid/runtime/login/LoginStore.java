@@ -3,13 +3,16 @@ package io.ibid.runtime.login;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the logins of a device for its next start, where nobody else reads them. Blocks. */
+/**
+ * Stores the logins of a device for its next start, where no other user of the machine can read them. Its methods
+ * block.
+ */
 public interface LoginStore {
 
-    /** What was written last; null when nothing was, or when it cannot be read. */
+    /** Returns the bytes that were written last; null if there are none, or if they cannot be read. */
     byte @Nullable [] read();
 
-    /** Replaces what is there. */
+    /** Replaces the stored bytes. */
     void write(byte[] content) throws IOException;
 
     /** Removes all logins, which needs no free space. */

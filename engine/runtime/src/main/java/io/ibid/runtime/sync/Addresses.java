@@ -5,7 +5,7 @@ public final class Addresses {
     /** The source of the addresses of neighbours that an earlier run has met. */
     public static final String REMEMBERED_SOURCE = "remembered";
 
-    /** Precedes the name of a transport of the application's own. */
+    /** The prefix of the address of a transport that the application supplies. */
     public static final String STREAM_PREFIX = "stream:";
 
     private Addresses() {}

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What discovery on the local network is doing, and whom it hears.
+ * The state of discovery on the local network, with the peers that it hears.
  *
  * @param error the cause of {@link State#FAILED}
  * @param port the TCP port for discovered peers; 0 while none is open
@@ -56,14 +56,14 @@ public record LanStatus(State state, @Nullable String error, int port, List<Netw
             boolean hearsItself,
             @Nullable String error) {}
 
-    /** The status of a peer that has no port open for discovered peers. */
+    /** Returns the status of a peer that has no port open for discovered peers. */
     public static LanStatus inactive(State state) {
         return new LanStatus(state, null, 0, List.of(), Census.EMPTY);
     }
 
     /**
-     * The status of running discovery. Loopback works almost always, so its success counts only when there is no other
-     * interface.
+     * Returns the status of running discovery. Loopback works almost always, so its success counts only when there is
+     * no other interface.
      */
     public static LanStatus of(int port, List<Network> networks, Census census) {
         if (networks.isEmpty()) {
@@ -77,14 +77,14 @@ public record LanStatus(State state, @Nullable String error, int port, List<Netw
         return new LanStatus(State.FAILED, failed.name() + ": " + failed.error(), port, networks, census);
     }
 
-    /** The interfaces that lead to other devices, or loopback if there are none. */
+    /** Returns the interfaces that lead to other devices, or loopback if there are none. */
     public static List<Network> decisive(List<Network> networks) {
         List<Network> external =
                 networks.stream().filter(network -> !network.isLoopback()).toList();
         return external.isEmpty() ? networks : external;
     }
 
-    /** The value of the row {@code lan} in {@code system:transports_info}. */
+    /** Returns the value of the row {@code lan} in {@code system:transports_info}. */
     public Value.Struct toValue() {
         return Value.Struct.builder()
                 .put("state", Value.of(state.name().toLowerCase(Locale.ROOT)))

@@ -63,7 +63,7 @@ final class MeshDocument {
         }
     }
 
-    /** The other peers, but for servers that have no login here. */
+    /** Returns the other peers, except for servers that have no login here. */
     static List<KnownDevice> devices(Database database) {
         MeshDocument mesh = ofOthers(database);
         try (Published snapshot = database.published()) {
@@ -146,7 +146,7 @@ final class MeshDocument {
         }
     }
 
-    /** The first description of a link counts. */
+    /** Adds a link, unless it has been described already. */
     private void addLink(Node from, Node to, String transport, Value.Struct counters) {
         String id = String.join(":", Stream.of(from.key, to.key).sorted().toList());
         if (!linksById.containsKey(id)) {
@@ -185,7 +185,7 @@ final class MeshDocument {
                 .build();
     }
 
-    /** The links from each node to the nearest origin; a node without a path is missing. */
+    /** Returns the number of links from each node to the nearest origin. A node without a path is missing. */
     private static Map<Node, Integer> distances(List<Node> origins, List<Node> nextToAnOrigin) {
         Map<Node, Integer> distances = new HashMap<>();
         List<Node> frontier = origins;
@@ -223,7 +223,7 @@ final class MeshDocument {
                 .build();
     }
 
-    /** The node's small peer info; empty if there is none. */
+    /** Returns the node's small peer info; empty if there is none. */
     private static Value.Struct report(Node node, Source source) {
         Row report = source.find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(Value.of(node.key)), Typing.FLEXIBLE);
         return report == null ? Value.Struct.EMPTY : report.document();

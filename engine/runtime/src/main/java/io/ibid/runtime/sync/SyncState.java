@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the system collections report about a peer's sync and its transports. */
+/** The state of a peer's sync and transports, as the system collections report it. */
 public interface SyncState {
-    /** Null unless sync is active. */
+    /** Returns the facts for a diagnosis; null unless sync is active. */
     @Nullable
     SyncFacts facts();
 
-    /** Whether this peer has a shared key or a valid login. */
+    /** Returns whether this peer has a shared key or a valid login. */
     boolean hasCredential();
 
-    /** The addresses of the open ports. */
+    /** Returns the addresses of the open ports. */
     List<String> listening();
 
     LanStatus lanStatus();

@@ -5,14 +5,14 @@ import io.ibid.runtime.login.LoginHttp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP requests and WebSockets of the host. A listener is called between two turns of the loop, and not after a
- * close.
+ * The HTTP requests and WebSockets of the host. A listener is called between two tasks of the loop, and never after its
+ * request or socket was closed.
  */
 public interface Network {
     /** @param json the body of a POST; null for a GET */
     Request request(String url, @Nullable String json, LoginHttp.Listener listener);
 
-    /** @param probeUrl a GET that explains a failed dial, of which a WebSocket tells nothing */
+    /** @param probeUrl the URL of a GET that explains a failed dial, since a WebSocket reports no cause */
     Socket connect(String url, String probeUrl, SocketListener listener);
 
     interface Request {
@@ -22,10 +22,10 @@ public interface Network {
     interface Socket {
         void send(byte[] message);
 
-        /** The bytes that the host has not handed to the network yet. */
+        /** Returns the number of bytes that the host has not handed to the network yet. */
         long bufferedBytes();
 
-        /** Closes behind what was sent. */
+        /** Closes the socket after the messages that were sent. */
         void close();
     }
 
@@ -34,7 +34,7 @@ public interface Network {
 
         void onMessage(byte[] message);
 
-        /** The dial has failed, or the connection has ended. */
+        /** Reports that the dial has failed, or that the connection has ended. */
         void onClose(ConnectionFailure cause);
     }
 }

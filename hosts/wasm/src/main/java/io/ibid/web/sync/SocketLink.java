@@ -43,7 +43,7 @@ final class SocketLink implements Link, Network.SocketListener {
 
     /** The login behind a link. */
     interface Owner {
-        /** Null if there is no valid login. */
+        /** Returns the token of the valid login, or null if there is none. */
         @Nullable
         String token();
 
@@ -189,9 +189,9 @@ final class SocketLink implements Link, Network.SocketListener {
     }
 
     /**
-     * A slow message looks like silence. Pacing keeps bulk data in short messages, but a large message of another kind
-     * could end every link in turn. So after a link that fell silent, the next one assumes that bytes are arriving for
-     * some time after each message.
+     * Reports the inflow. A message that arrives slowly looks like silence. Pacing keeps bulk data in short messages,
+     * but a large message of another kind could end one link after the other. So after a link has fallen silent, the
+     * next one assumes that bytes are arriving for some time after each message.
      */
     @Override
     public Inflow inflow() {
@@ -199,7 +199,10 @@ final class SocketLink implements Link, Network.SocketListener {
         return new Inflow(receivedBytes + Inflow.bytesIn(allowanceMs), Math.max(0, silentMs - allowanceMs));
     }
 
-    /** Grows while links end in silence, and is 0 after a link without a long one. */
+    /**
+     * Returns the allowance of the next link. It grows while links end in silence, and is 0 after a link without a long
+     * silence.
+     */
     long nextAllowanceMs() {
         if (sentBytes == 0) {
             return allowanceMs;
@@ -226,7 +229,7 @@ final class SocketLink implements Link, Network.SocketListener {
         end(new ConnectionFailure(Kind.CLOSED, reason));
     }
 
-    /** Does not wait for the host's closing handshake, which takes minutes on a dead link. */
+    /** Ends the link without waiting for the host's closing handshake, which takes minutes on a dead link. */
     private void end(ConnectionFailure cause) {
         Phase before = phase;
         if (before instanceof Closed) {
@@ -279,7 +282,7 @@ final class SocketLink implements Link, Network.SocketListener {
         loop.execute(() -> owner.onRefused(refused));
     }
 
-    /** The URL was configured and dialled by this side, so the remote peer's word about its role counts. */
+    /** Accepts the role that the remote peer claims, because this side has configured and dialled the URL. */
     @Override
     public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
         return Grant.unrestricted(claimsServer).encode();

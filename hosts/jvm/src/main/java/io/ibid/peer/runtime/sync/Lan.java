@@ -39,11 +39,11 @@ import org.slf4j.Logger;
 
 /**
  * The local network as a transport of one database: keeps a port open for discovered peers, runs {@link Discovery}, and
- * hands the peers that are heard, remembered or listed to the connection chooser.
+ * passes the peers that are heard, remembered or listed to the connection chooser.
  *
- * <p>Whatever changes (the settings, the credential, a neighbour), {@link #reconcile} compares what should run with
- * what does. A thread repeats that every second, or rarely in the background profile, because certificates and
- * announcements expire and a port that was taken may become free. Any thread but the loop's.
+ * <p>After any change of the settings, the credential or a neighbour, {@link #reconcile} compares the desired state
+ * with the actual one. A thread repeats that every second, or rarely in the background profile, because certificates
+ * and announcements expire and a port that was in use may become free. Any thread but the loop's.
  */
 final class Lan {
     private static final Logger LOG = Logs.of(Lan.class);
@@ -54,7 +54,7 @@ final class Lan {
     private static final String LISTED = "setting";
 
     /**
-     * What should run. A change restarts the port and discovery, but leaves the links alone.
+     * The desired state. A change restarts the port and discovery, but keeps the links.
      *
      * @param port 0 for any
      * @param announces false if only the port is needed, for peers that have it in their list
@@ -79,14 +79,14 @@ final class Lan {
     private final Transport transport;
     private final Function<PeerAddress, Transport.Listener> listen;
     private final Semaphore wakeUps = new Semaphore(0);
-    /** What the chooser was last given, by source. */
+    /** The candidates that the chooser was last given, by source. */
     private final Map<String, List<Candidate>> published = new HashMap<>();
 
     private LanMode mode = LanMode.LISTED_PEERS;
     private volatile long syncGroup;
     /** Null while sync is stopped. Read once at each start. */
     private @Nullable InterfaceFilter interfaces;
-    /** Runs while mDNS or a port is asked for. */
+    /** The thread that reconciles; it runs while mDNS or a port is requested. */
     private @Nullable Thread reconciler;
 
     private Consumer<State> stateListener = state -> {};
@@ -125,7 +125,7 @@ final class Lan {
         configure(mode, group);
     }
 
-    /** The listener must not block. */
+    /** Sets the listener for changes of the state. It must not block. */
     synchronized void whenStateChanges(Consumer<State> listener) {
         stateListener = listener;
     }
@@ -148,7 +148,7 @@ final class Lan {
         wakeUp();
     }
 
-    /** Asks for {@link #reconcile} soon. Takes no lock, so it may be called under any. */
+    /** Requests a {@link #reconcile} soon. Takes no lock, so the caller may hold any. */
     void wakeUp() {
         if (wakeUps.availablePermits() == 0) {
             wakeUps.release();
@@ -199,7 +199,7 @@ final class Lan {
         return transport.canAuthenticate() ? State.NO_INTERFACE : State.NO_CREDENTIAL;
     }
 
-    /** Takes no lock. The radios use it too. */
+    /** Returns the secrets and the sync group that this peer announces itself with, on radios too. Takes no lock. */
     Membership membership() {
         return Membership.of(
                 setup.self(),
@@ -261,7 +261,7 @@ final class Lan {
         open(plan, () -> new NeighbourFile(setup.neighbourFile(), setup.cipher()));
     }
 
-    /** A port that this peer has picked does not move with it to another network. */
+    /** Replaces a port that this peer has picked when the peer moves to another network. */
     private void followAddresses() {
         if (!(phase instanceof Discovering discovering) || discovering.plan().port() != 0) {
             return;
@@ -304,7 +304,7 @@ final class Lan {
         }
     }
 
-    /** Prefers the last port, because the neighbours remember it. */
+    /** Opens the port again, and prefers the last number, because the neighbours remember it. */
     private Transport.Listener listenAgain(Plan plan, int lastPort) {
         try {
             return listen(plan, lastPort);
@@ -352,7 +352,7 @@ final class Lan {
         publish(HEARD, heard.stream().map(Lan::candidate).toList());
         Set<PeerKey> heardPeers = heard.stream().map(Neighbour::peer).collect(Collectors.toSet());
         Set<PeerKey> departed = table.peersInOtherSyncGroups();
-        // The addresses that a device dials unasked would identify it on another network.
+        // On another network, dialling the remembered addresses would identify the device.
         List<Neighbour> remembered =
                 transport.isPrivacyStrict() ? List.of() : discovering.file().neighbours(syncGroup);
         publish(
@@ -386,7 +386,7 @@ final class Lan {
         stateListener.accept(reportedState);
     }
 
-    /** Does not block. */
+    /** Returns the status, without blocking. */
     LanStatus status() {
         return switch (phase) {
             case Inactive(State reason) -> LanStatus.inactive(reason);

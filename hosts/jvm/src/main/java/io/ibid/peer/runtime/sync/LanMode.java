@@ -3,8 +3,8 @@ package io.ibid.peer.runtime.sync;
 /** How a peer finds other peers on the local network. */
 public enum LanMode {
     OFF,
-    /** Only from the parameter {@code transports_discovered_peers}. */
+    /** Peers are known only from the parameter {@code transports_discovered_peers}. */
     LISTED_PEERS,
-    /** Also by mDNS, and from its memory of earlier neighbours. This needs a shared key or a certificate. */
+    /** Peers are also found by mDNS, and remembered from earlier runs. This needs a shared key or a certificate. */
     MDNS
 }

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What discovery needs to know about one database on this device.
+ * The facts about one database on this device that discovery needs.
  *
- * @param neighbourFile where the neighbours are remembered
+ * @param neighbourFile the file that remembers the neighbours
  */
 public record LanSetup(
         PeerKey self,

@@ -35,14 +35,14 @@ public final class SyncClasses {
 
     private SyncClasses() {}
 
-    /** Returns at once. */
+    /** Starts the loading, and returns at once. */
     public static void preload() {
         if (STARTED.compareAndSet(false, true)) {
             Threads.daemon("ibid-preload", SyncClasses::load).start();
         }
     }
 
-    /** Returns the classes that it has loaded. */
+    /** Loads the classes, and returns them. */
     static Set<Class<?>> load() {
         Set<Class<?>> seen = new HashSet<>();
         try {

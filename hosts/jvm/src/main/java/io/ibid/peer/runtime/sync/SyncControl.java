@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl implements SyncState, Transports {
     /**
-     * STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait
+     * STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so no method may wait
      * for it.
      */
     private enum Phase {
@@ -76,7 +76,7 @@ public final class SyncControl implements SyncState, Transports {
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
     private final Acknowledgements acknowledgements;
-    /** Empty unless ACTIVE. */
+    /** The open ports by address; empty unless sync is active. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
     private List<String> configured = List.of();
@@ -152,18 +152,18 @@ public final class SyncControl implements SyncState, Transports {
         onLoop(database.sync()::actAsRegionalServer);
     }
 
-    /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
+    /** Returns whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
     @Override
     public boolean hasCredential() {
         return transport.canAuthenticate();
     }
 
-    /** Whether this peer has a shared key or a server, and so may connect to peers on other machines. */
+    /** Returns whether this peer has a shared key or a server, and so may connect to peers on other machines. */
     public boolean mayLeaveMachine() {
         return transport.mayLeaveMachine();
     }
 
-    /** Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. */
+    /** Returns why a login at this peer's own HTTP port does not admit a remote peer; null if it does. */
     public @Nullable String whyLoginsAreRefused() {
         return transport.whyLoginsAreRefused();
     }
@@ -188,7 +188,7 @@ public final class SyncControl implements SyncState, Transports {
         redial();
     }
 
-    /** Ends its session and closes its stream. */
+    /** Removes a transport, ends its session and closes its stream. */
     public synchronized void removeTransport(CustomTransport custom) {
         transport.removeCustom(custom);
         redial();
@@ -202,20 +202,20 @@ public final class SyncControl implements SyncState, Transports {
     }
 
     /**
-     * What the identity service says about a peer that is connected directly, or waits for approval; empty for any
-     * other. Any thread.
+     * Returns the identity service's metadata of a peer that is connected directly or waits for approval; empty for any
+     * other peer. Any thread.
      */
     public Value.Struct identityMetadata(PeerKey peer) {
         return identityMetadata().apply(peer);
     }
 
-    /** A snapshot of {@link #identityMetadata(PeerKey)}, for looking up many peers. Any thread. */
+    /** Returns a snapshot of {@link #identityMetadata(PeerKey)}, for looking up many peers. Any thread. */
     @Override
     public Function<PeerKey, Value.Struct> identityMetadata() {
         return transport.identityMetadata();
     }
 
-    /** What the identity service says about this peer; empty without a login. */
+    /** Returns the identity service's metadata of this peer; empty without a login. */
     public Value.Struct ownIdentityMetadata() {
         PeerCredential credential = transport.credential();
         return credential == null ? Value.Struct.EMPTY : credential.grant().metadata();
@@ -229,7 +229,7 @@ public final class SyncControl implements SyncState, Transports {
         transport.trustServers(trust);
     }
 
-    /** The rows of {@code system:sync_peers}: what is known of every remote peer, connected or not. */
+    /** Returns the rows of {@code system:sync_peers}, one for every known remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
         return acknowledgements.remotePeers();
     }
@@ -240,12 +240,12 @@ public final class SyncControl implements SyncState, Transports {
         loop.execute(() -> database.sync().reportRejection(address, device, failure));
     }
 
-    /** The logins at servers that are dialled by URL. */
+    /** Returns the logins at the servers that are dialled by URL. */
     public BlockingLogins logins() {
         return transport.logins();
     }
 
-    /** From now on each connection needs approval before it is used; null allows all. */
+    /** Sets the handler that must approve each later connection; null allows all. */
     public void askBeforeConnecting(@Nullable ConnectionQuestion question) {
         gate.ask(question);
     }
@@ -402,13 +402,13 @@ public final class SyncControl implements SyncState, Transports {
         radios.values().forEach(RadioTransport::reconcile);
     }
 
-    /** Any thread; does not block. */
+    /** Returns the state of the LAN. Any thread; does not block. */
     @Override
     public LanStatus lanStatus() {
         return lan.status();
     }
 
-    /** The listener must not block. */
+    /** Sets the listener for changes of the LAN's state. It must not block. */
     public void whenLanStateChanges(Consumer<LanStatus.State> listener) {
         lan.whenStateChanges(listener);
     }
@@ -418,7 +418,7 @@ public final class SyncControl implements SyncState, Transports {
         radio(RadioKind.BLUETOOTH).setDriver(driver);
     }
 
-    /** Radios are off by default. Turning one off closes only its own links. */
+    /** Turns a radio on or off; radios are off by default. Turning one off closes only its own links. */
     public void setRadioEnabled(RadioKind kind, boolean isEnabled) {
         radio(kind).configure(isEnabled ? RadioMode.REQUESTED : RadioMode.OFF, Radio.Settings.DEFAULT);
     }
@@ -427,7 +427,7 @@ public final class SyncControl implements SyncState, Transports {
         return Objects.requireNonNull(radios.get(kind));
     }
 
-    /** One for each kind of radio. Any thread; does not block. */
+    /** Returns one status for each kind of radio. Any thread; does not block. */
     @Override
     public List<RadioStatus> radioStatuses() {
         return radios.values().stream().map(RadioTransport::status).toList();
@@ -507,7 +507,7 @@ public final class SyncControl implements SyncState, Transports {
         return phase == Phase.ACTIVE;
     }
 
-    /** The state of sync for a diagnosis; null unless sync is active. */
+    /** Returns the state of sync for a diagnosis; null unless sync is active. */
     @Override
     public synchronized @Nullable SyncFacts facts() {
         AtomicReference<@Nullable SyncFacts> facts = new AtomicReference<>();
@@ -517,7 +517,7 @@ public final class SyncControl implements SyncState, Transports {
         return facts.get();
     }
 
-    /** The addresses of the open ports, with the ports that were chosen where 0 was asked for. */
+    /** Returns the addresses of the open ports. Where port 0 was requested, the address has the chosen port. */
     @Override
     public synchronized List<String> listening() {
         return listeners.values().stream()
