@@ -30,7 +30,7 @@ public final class ConnectionGate implements Links {
     private final Links links;
     private final Timers timers;
     private final Executor loop;
-    private volatile @Nullable ConnectionQuestion question;
+    private volatile @Nullable ConnectionApprover question;
 
     public ConnectionGate(Links links, Timers timers, Executor loop) {
         this.links = links;
@@ -39,7 +39,7 @@ public final class ConnectionGate implements Links {
     }
 
     /** Sets the handler that approves future connections. Null allows all. Any thread. */
-    public void ask(@Nullable ConnectionQuestion question) {
+    public void ask(@Nullable ConnectionApprover question) {
         this.question = question;
     }
 
@@ -64,7 +64,7 @@ public final class ConnectionGate implements Links {
      */
     public Link.Handler admit(Link link, Function<Link, Link.Handler> handler) {
         Link.Handler session = handler.apply(link);
-        ConnectionQuestion asked = question;
+        ConnectionApprover asked = question;
         return asked == null ? session : new Held(link, session, asked);
     }
 
@@ -97,13 +97,13 @@ public final class ConnectionGate implements Links {
     private final class Held implements Link.Handler {
         private final Link link;
         private final Link.Handler session;
-        private final ConnectionQuestion question;
+        private final ConnectionApprover question;
         private final List<byte[]> frames = new ArrayList<>();
         private Timers.@Nullable Timer patience;
         private String peerKey = "";
         private boolean answered;
 
-        Held(Link link, Link.Handler session, ConnectionQuestion question) {
+        Held(Link link, Link.Handler session, ConnectionApprover question) {
             this.link = link;
             this.session = session;
             this.question = question;

@@ -76,7 +76,7 @@ public final class ServerLinks implements Links {
         }
 
         @Override
-        public void onRefused(String token) {
+        public void onRejected(String token) {
             logins.onRejected(server, token);
         }
     }

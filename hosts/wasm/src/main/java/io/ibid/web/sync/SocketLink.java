@@ -47,7 +47,7 @@ final class SocketLink implements Link, Network.SocketListener {
         @Nullable
         String token();
 
-        void onRefused(String token);
+        void onRejected(String token);
     }
 
     private final Loop loop;
@@ -279,7 +279,7 @@ final class SocketLink implements Link, Network.SocketListener {
     @Override
     public void credentialRefused() {
         String refused = shownToken;
-        loop.execute(() -> owner.onRefused(refused));
+        loop.execute(() -> owner.onRejected(refused));
     }
 
     /** Accepts the role that the remote peer claims, because this side has configured and dialled the URL. */

@@ -54,7 +54,7 @@ class SocketLinkTest {
         }
 
         @Override
-        public void onRefused(String token) {
+        public void onRejected(String token) {
             events.add("refused");
         }
     }

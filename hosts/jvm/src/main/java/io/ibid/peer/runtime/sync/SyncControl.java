@@ -31,8 +31,8 @@ import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
 import io.ibid.runtime.sync.Acknowledgements;
+import io.ibid.runtime.sync.ConnectionApprover;
 import io.ibid.runtime.sync.ConnectionGate;
-import io.ibid.runtime.sync.ConnectionQuestion;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.LanStatus;
 import io.ibid.runtime.sync.SyncState;
@@ -246,7 +246,7 @@ public final class SyncControl implements SyncState, Transports {
     }
 
     /** Sets the handler that must approve each later connection; null allows all. */
-    public void askBeforeConnecting(@Nullable ConnectionQuestion question) {
+    public void askBeforeConnecting(@Nullable ConnectionApprover question) {
         gate.ask(question);
     }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * denied after 10 seconds.
  */
 @FunctionalInterface
-public interface ConnectionQuestion {
+public interface ConnectionApprover {
 
     /**
      * @param transport as in {@link io.ibid.core.env.Link#transport}
