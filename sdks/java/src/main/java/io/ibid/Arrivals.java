@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The pending waits for a commit to reach a remote peer. Thread-safe. */
 final class Arrivals {
-    private static final long LOOK_MS = 50;
+    private static final long POLL_MS = 50;
 
     private final OpenDatabase database;
     private final Watches watches;
@@ -37,7 +37,7 @@ final class Arrivals {
         // handle is stored.
         AtomicReference<Watches.@Nullable Handle> watch = new AtomicReference<>();
         watch.set(watches.watch(
-                LOOK_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {
+                POLL_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {
                     if (isOver) {
                         arrived.complete(null);
                         forget(id, watch.get());

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Reports the disk space that a database uses. Thread-safe. */
 public final class DittoDiskUsage {
-    private static final long LOOK_MS = 1_000;
+    private static final long POLL_MS = 1_000;
 
     private final OpenDatabase database;
     private final Watches watches;
@@ -43,7 +43,7 @@ public final class DittoDiskUsage {
     public DittoAsyncCancellable observe(DittoDiskUsageCallback callback) {
         Objects.requireNonNull(callback, "callback");
         Closed.require(database);
-        return watches.watch(LOOK_MS, this::getCurrent, callback::onDiskUsageChanged)::cancel;
+        return watches.watch(POLL_MS, this::getCurrent, callback::onDiskUsageChanged)::cancel;
     }
 
     /**
@@ -51,7 +51,7 @@ public final class DittoDiskUsage {
      * one and the tree has changed.
      */
     public Flow.Publisher<DittoDiskUsageItem> observe() {
-        return watches.publisher(LOOK_MS, this::getCurrent);
+        return watches.publisher(POLL_MS, this::getCurrent);
     }
 
     private static DittoDiskUsageItem directory(Path directory, String path) {

@@ -24,15 +24,15 @@ public final class DittoPeer {
     private final List<DittoConnection> connections;
 
     DittoPeer(PresenceJson.Peer peer) {
-        PeerDescription told = peer.description();
+        PeerDescription description = peer.description();
         this.source = peer;
         this.peerKey = peer.key();
-        this.deviceName = told == null ? "" : told.deviceName();
-        this.os = told == null || told.os().isEmpty() ? null : told.os();
-        this.version = told == null || told.release().isEmpty() ? null : told.release();
+        this.deviceName = description == null ? "" : description.deviceName();
+        this.os = description == null || description.os().isEmpty() ? null : description.os();
+        this.version = description == null || description.release().isEmpty() ? null : description.release();
         this.isConnectedToServer = peer.hasServer();
         this.isCompatible = version == null ? null : true;
-        this.peerMetadata = Metadata.received(told == null ? "" : told.metadata());
+        this.peerMetadata = Metadata.received(description == null ? "" : description.metadata());
         this.identityServiceMetadata = Metadata.received(Json.write(peer.identityMetadata()));
         this.connections = peer.connections().stream()
                 .map(link -> new DittoConnection(

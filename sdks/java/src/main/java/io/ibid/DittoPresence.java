@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /** Shows which peers are connected to each other, and shares this peer's metadata with them. Thread-safe. */
 public final class DittoPresence {
 
-    private static final long LOOK_MS = 500;
+    private static final long POLL_MS = 500;
 
     private final OpenDatabase database;
     private final Watches watches;
     private final Stages stages;
     private final Supplier<String> deviceName;
     private volatile DittoJsonSerializable.ObjectValue metadata = DittoJsonSerializable.of(Map.of());
-    private volatile String toldName;
+    private volatile String announcedName;
     private volatile @Nullable ConnectionRequestHandler handler;
 
     DittoPresence(OpenDatabase database, Watches watches, Stages stages, Supplier<String> deviceName) {
@@ -34,18 +34,18 @@ public final class DittoPresence {
         this.watches = watches;
         this.stages = stages;
         this.deviceName = deviceName;
-        this.toldName = deviceName.get();
+        this.announcedName = deviceName.get();
         introduce();
     }
 
     /** Called when sync starts. Other peers see the latest device name from now on. */
     void starting() {
-        toldName = deviceName.get();
+        announcedName = deviceName.get();
         introduce();
     }
 
     private void introduce() {
-        database.mesh().introduce(Device.described(toldName, metadata.toJsonString()));
+        database.mesh().introduce(Device.described(announcedName, metadata.toJsonString()));
     }
 
     /** Receives changes of the presence graph. */
@@ -87,7 +87,7 @@ public final class DittoPresence {
     public DittoPresenceObserver observe(PresenceGraphChangedListener listener) {
         Objects.requireNonNull(listener, "listener");
         Closed.require(database);
-        return watches.watch(LOOK_MS, this::getGraph, listener::onGraphChanged)::cancel;
+        return watches.watch(POLL_MS, this::getGraph, listener::onGraphChanged)::cancel;
     }
 
     /**
@@ -95,7 +95,7 @@ public final class DittoPresence {
      * the graph has changed.
      */
     public Flow.Publisher<DittoPresenceGraph> observe() {
-        return watches.publisher(LOOK_MS, this::getGraph);
+        return watches.publisher(POLL_MS, this::getGraph);
     }
 
     /**
@@ -164,11 +164,11 @@ public final class DittoPresence {
                 .askBeforeConnecting(
                         handler == null
                                 ? null
-                                : (key, transport, told, answer) -> {
+                                : (key, transport, metadataJson, answer) -> {
                                     DittoConnectionRequest request = new DittoConnectionRequest(
                                             key,
                                             DittoConnectionType.of(transport),
-                                            told,
+                                            metadataJson,
                                             database.sync().identityMetadata(PeerKey.parse(key)));
                                     stages.callback(() -> answer(handler, request, answer));
                                 });

@@ -34,10 +34,10 @@ public final class DittoSmallPeerInfo {
         this.database = database;
         this.file = database.directory().resolve("ditto_system_info").resolve("small_peer_info.json");
         this.metadata = MainThread.callOff(() -> read(file, database.cipher()));
-        tell();
+        publish();
     }
 
-    private void tell() {
+    private void publish() {
         database.mesh()
                 .tellServers(enabled && scope == DittoSmallPeerInfoSyncScope.BigPeerOnly, metadata.toJsonString());
     }
@@ -63,7 +63,7 @@ public final class DittoSmallPeerInfo {
     public void setEnabled(boolean enabled) {
         Closed.require(database);
         this.enabled = enabled;
-        tell();
+        publish();
     }
 
     /** Returns the sync scope; {@code BigPeerOnly} by default. */
@@ -75,7 +75,7 @@ public final class DittoSmallPeerInfo {
     public void setSyncScope(DittoSmallPeerInfoSyncScope scope) {
         Closed.require(database);
         this.scope = Objects.requireNonNull(scope, "scope");
-        tell();
+        publish();
     }
 
     /** Returns the metadata, which persists across launches. Unmodifiable. */
@@ -137,7 +137,7 @@ public final class DittoSmallPeerInfo {
                     "io/operation-failed", file + " cannot be written: " + e.getMessage(), e);
         }
         metadata = object;
-        tell();
+        publish();
     }
 
     @Override

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DittoTransaction implements DittoQueryExecuting {
     private final DittoTransactionInfo info;
-    private final TransactionTurn turn;
+    private final RunningTransaction running;
 
-    DittoTransaction(DittoTransactionInfo info, TransactionTurn turn) {
+    DittoTransaction(DittoTransactionInfo info, RunningTransaction running) {
         this.info = info;
-        this.turn = turn;
+        this.running = running;
     }
 
     /** Returns the transaction's id and hint, and whether it is read-only. */
@@ -56,7 +56,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
     public <R> CompletionStage<R> execute(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
         Objects.requireNonNull(handler, "handler");
-        return turn.execute(query, arguments, handler::onResult);
+        return running.execute(query, arguments, handler::onResult);
     }
 
     /** {@link #executeRaw(String, Map)}. */
@@ -78,7 +78,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
      * it has ended.
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
-        return turn.execute(query, arguments, result -> result);
+        return running.execute(query, arguments, result -> result);
     }
 
     /**

@@ -45,29 +45,29 @@ final class StoreTransactions {
     private <T> DittoTransaction.Result<T> run(
             @Nullable String hint, boolean readOnly, DittoTransactionFunction<T> function, Runnable begun)
             throws Exception {
-        TransactionTurn turn = new TransactionTurn(database, stages, warnings, readOnly);
+        RunningTransaction running = new RunningTransaction(database, stages, warnings, readOnly);
         DittoTransaction transaction =
-                new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), turn);
+                new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), running);
         holders.add(Thread.currentThread());
         try {
             // The engine needs only the decision to commit or roll back, so the function's result is kept separately.
             Object[] result = new Object[1];
             Committed<Object> committed = database.transaction(new TransactionOptions(readOnly, hint), scope -> {
                 begun.run();
-                DittoTransaction.Result<T> ended = turn.serve(scope, transaction, function);
+                DittoTransaction.Result<T> ended = running.serve(scope, transaction, function);
                 result[0] = ended;
                 return ended instanceof DittoTransaction.Result.Rollback ? TransactionScope.ROLLBACK : ended;
             });
             @SuppressWarnings("unchecked") // what the function returned
             DittoTransaction.Result<T> ended = (DittoTransaction.Result<T>) result[0];
             if (!readOnly && ended instanceof DittoTransaction.Result.Commit) {
-                turn.committed(committed.commitId());
+                running.committed(committed.commitId());
             }
             return ended;
         } catch (IbidException e) {
             throw DittoException.of(e);
         } catch (RuntimeException e) {
-            throw TransactionTurn.unwrapped(e);
+            throw RunningTransaction.unwrapped(e);
         } finally {
             holders.remove(Thread.currentThread());
             Thread.interrupted(); // it was this transaction that was to end

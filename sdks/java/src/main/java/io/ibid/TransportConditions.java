@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** The conditions of the transports of one instance. Thread-safe. */
 final class TransportConditions {
-    private static final long LOOK_MS = 200;
+    private static final long POLL_MS = 200;
 
     private final Watches watches;
     private final Supplier<List<AddressStatus>> addresses;
@@ -99,11 +99,12 @@ final class TransportConditions {
     }
 
     DittoAsyncCancellable observe(Ditto.TransportConditionListener listener) {
-        Map<DittoConditionSource, DittoTransportCondition> told = new EnumMap<>(DittoConditionSource.class);
-        return watches.watch(LOOK_MS, this::current, now -> {
+        Map<DittoConditionSource, DittoTransportCondition> reported = new EnumMap<>(DittoConditionSource.class);
+        return watches.watch(POLL_MS, this::current, now -> {
             for (DittoConditionSource source : DittoConditionSource.values()) {
                 DittoTransportCondition condition = now.getOrDefault(source, DittoTransportCondition.Unknown);
-                if ((now.containsKey(source) || told.containsKey(source)) && told.put(source, condition) != condition) {
+                if ((now.containsKey(source) || reported.containsKey(source))
+                        && reported.put(source, condition) != condition) {
                     listener.onTransportConditionChanged(new DittoTransportConditionEvent(source, condition));
                 }
             }

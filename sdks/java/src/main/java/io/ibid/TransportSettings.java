@@ -21,7 +21,7 @@ final class TransportSettings {
     private static final int RETRY_MS = 5_000;
 
     /** The warnings that this process has already logged. */
-    private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private TransportSettings() {}
 
@@ -80,7 +80,7 @@ final class TransportSettings {
         for (RadioStatus radio : enabled) {
             boolean isBluetooth = radio.kind() == RadioKind.BLUETOOTH;
             String setting = isBluetooth ? "peerToPeer.bluetoothLe" : "peerToPeer.wifiAware";
-            if (TOLD.add(setting)) {
+            if (WARNED.add(setting)) {
                 SdkLog.LOG.warn(
                         "The setting {} has no effect without a driver. It needs ibid-android and the radio's permissions in the manifest{}",
                         setting,
@@ -101,13 +101,15 @@ final class TransportSettings {
     }
 
     private static void warn(boolean isSet, String setting) {
-        if (isSet && TOLD.add(setting)) {
+        if (isSet && WARNED.add(setting)) {
             SdkLog.LOG.warn("The setting {} has no effect in this version", setting);
         }
     }
 
     static void warnOfStrangers(DittoConfig.Connect connect) {
-        if (connect instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key == null && TOLD.add("strangers")) {
+        if (connect instanceof DittoConfig.Connect.SmallPeersOnly(String key)
+                && key == null
+                && WARNED.add("strangers")) {
             SdkLog.LOG.warn(
                     "Peers are not authenticated without a shared key, so they connect on loopback addresses only and are not"
                             + " discovered on the LAN. Create a key with ibid keygen FILE and pass its text to"

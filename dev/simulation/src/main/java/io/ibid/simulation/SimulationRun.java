@@ -358,7 +358,7 @@ public final class SimulationRun implements Simulation {
     private void checkFinalState() {
         leakOracle.check();
         if (plan.scenario() == null) {
-            seen.requireNobodyAccused();
+            seen.requireNoViolationReported();
         }
         meshOracle.settled(plan.traffic().collections());
         observerOracles.forEach(ObserverOracle::settled);
@@ -374,7 +374,7 @@ public final class SimulationRun implements Simulation {
         if (plan.endsWithBacklog()) {
             new Backlog(this, random.split()).deliver();
         }
-        seen.requireNobodyAccused();
+        seen.requireNoViolationReported();
     }
 
     /**

@@ -22,7 +22,7 @@ final class ContentHash {
     static BigInteger of(List<DittoDocument> documents) {
         MessageDigest digest = Sha256.digest();
         for (DittoDocument document : documents) {
-            digest.update(Cbor.encode(document.content())); // says itself where it ends
+            digest.update(Cbor.encode(document.content())); // CBOR is self-delimiting
         }
         return new BigInteger(1, digest.digest()).shiftRight(256 - BITS);
     }

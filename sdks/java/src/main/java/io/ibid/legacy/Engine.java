@@ -44,10 +44,10 @@ final class Engine implements Runner {
     }
 
     @Override
-    public Answer run(String statement, Value.Struct arguments) {
+    public Outcome run(String statement, Value.Struct arguments) {
         return translated(() -> {
             try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
-                return new Answer(execution.rest(), execution.mutatedIds());
+                return new Outcome(execution.rest(), execution.mutatedIds());
             }
         });
     }
@@ -121,10 +121,10 @@ final class Engine implements Runner {
         }
 
         @Override
-        public Answer run(String statement, Value.Struct arguments) {
+        public Outcome run(String statement, Value.Struct arguments) {
             return translated(() -> {
                 try (Result result = scope.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
-                    return new Answer(result.rest(), result.mutatedIds());
+                    return new Outcome(result.rest(), result.mutatedIds());
                 }
             });
         }

@@ -161,7 +161,7 @@ final class Writes {
         return List.copyOf(results);
     }
 
-    static List<DittoDocumentId> ids(Runner.Answer answer) {
-        return answer.ids().stream().map(DittoDocumentId::new).toList();
+    static List<DittoDocumentId> ids(Runner.Outcome outcome) {
+        return outcome.ids().stream().map(DittoDocumentId::new).toList();
     }
 }

@@ -47,10 +47,10 @@ record AttachmentBenchmark(String name, long bytes) implements Benchmark {
 
     /** Returns a folder where an fsync costs nothing, or null if the machine has none with space for the copies. */
     private @Nullable Path memory() throws IOException {
-        boolean hasRoom = Files.isDirectory(MEMORY)
+        boolean hasSpace = Files.isDirectory(MEMORY)
                 && Files.getFileStore(MEMORY).type().equals("tmpfs")
                 && Files.getFileStore(MEMORY).getUsableSpace() > COPIES * bytes;
-        return hasRoom ? Files.createTempDirectory(MEMORY, "ibid-bench-") : null;
+        return hasSpace ? Files.createTempDirectory(MEMORY, "ibid-bench-") : null;
     }
 
     private Measurement compare(Settings settings, Path folder, String reference, @Nullable Double goal)

@@ -49,7 +49,7 @@ record ExecuteBenchmark(String name) implements Benchmark {
                         .build());
                 OpenDatabase bare =
                         OpenDatabase.open(DatabaseOptions.peer(settings.folder().resolve("bare"), "bench"));
-                ExecutorService lane = Executors.newSingleThreadExecutor()) {
+                ExecutorService statementThread = Executors.newSingleThreadExecutor()) {
             Insert staged = (number, done) -> ditto.getStore()
                     .execute(
                             INSERT,
@@ -59,7 +59,7 @@ record ExecuteBenchmark(String name) implements Benchmark {
                         inserted.addAndGet(failure == null ? count : 0);
                         done.run();
                     });
-            Insert direct = (number, done) -> lane.execute(() -> {
+            Insert direct = (number, done) -> statementThread.execute(() -> {
                 try (Execution execution = bare.execute(INSERT, arguments(number), ExecuteOptions.STANDARD)) {
                     inserted.addAndGet(execution.mutatedIds().size());
                 } finally {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * less.
  */
 record ReturnBenchmark(String name, int documents) implements Benchmark {
-    private static final long LOOK_NANOS = 20_000;
+    private static final long POLL_NANOS = 20_000;
 
     /** Enough for the JIT compilers to optimize the code. */
     private static final int WARM_UP_ROUNDS = 60;
@@ -55,7 +55,7 @@ record ReturnBenchmark(String name, int documents) implements Benchmark {
         long commit = reader.publishedCommit();
         reader.sync().start(List.of(), List.of(author.sync().listening().getFirst()));
         while (reader.publishedCommit() == commit) { // one unit brings all of them
-            LockSupport.parkNanos(LOOK_NANOS); // who looks all the time takes a core from them
+            LockSupport.parkNanos(POLL_NANOS); // busy polling would take a core from the peers
         }
         double micros = (System.nanoTime() - start) / 1e3 / changes;
         Peers.await("the changes", () -> Peers.number(reader, seen) == changes);

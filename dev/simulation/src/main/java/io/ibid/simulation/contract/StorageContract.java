@@ -78,7 +78,7 @@ public final class StorageContract {
                 new Check("everything is there after closing and opening", StorageContract::survivesReopening),
                 new Check(
                         "the weight of a range tells much from little, in memory and in files",
-                        StorageWeights::tellMuchFromLittle),
+                        StorageWeights::distinguishLargeFromSmall),
                 new Check("sync is counted and may follow no write", StorageContract::countsSyncs),
                 new Check(
                         "closed storages, snapshots and cursors refuse with an exception",
@@ -455,7 +455,7 @@ public final class StorageContract {
     private static final class StorageWeights {
         private static final int ENTRIES = 10_000;
 
-        static void tellMuchFromLittle(StorageContract.Subject subject) {
+        static void distinguishLargeFromSmall(StorageContract.Subject subject) {
             try (Storage storage = subject.open()) {
                 Batch batch = new Batch();
                 for (int i = 0; i < ENTRIES; i++) {

@@ -677,10 +677,10 @@ public final class SimulatedPeer {
             } catch (RuntimeException e) { // passed to the caller, as a thread pool would
                 failure = e;
             }
-            Throwable told = failure;
+            Throwable reported = failure;
             time.after(random.nextLong(usMax) + 1, () -> {
                 if (up) {
-                    onLoop(() -> done.accept(told));
+                    onLoop(() -> done.accept(reported));
                 }
             });
         }

@@ -64,7 +64,7 @@ public final class MessageLog {
      * Checks I12 for runs without a hostile peer. No other oracle would notice a false accusation, because the next
      * session repairs its effects.
      */
-    public void requireNobodyAccused() {
+    public void requireNoViolationReported() {
         if (accusation != null) {
             throw new Violation("I12", "an honest peer was cut off: " + accusation);
         }

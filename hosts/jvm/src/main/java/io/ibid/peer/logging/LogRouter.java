@@ -137,15 +137,15 @@ public final class LogRouter implements Logs.Sink {
             }
         }
         if (passes) {
-            tell(line);
+            passToCallback(line);
         }
     }
 
-    private void tell(LogLine line) {
-        Callback told = callback;
-        if (told != null
+    private void passToCallback(LogLine line) {
+        Callback receiver = callback;
+        if (receiver != null
                 && !LOG_CALLBACK_QUEUE_LINES.isReachedBy(callbacks.getQueue().size())) {
-            callbacks.execute(() -> call(told, line));
+            callbacks.execute(() -> call(receiver, line));
         }
         Path text = textFile;
         if (text != null) {
@@ -165,10 +165,10 @@ public final class LogRouter implements Logs.Sink {
         }
     }
 
-    private void call(Callback told, LogLine line) {
+    private void call(Callback receiver, LogLine line) {
         try {
-            told.log(line.level(), line.messageWithFailure());
-        } catch (Throwable e) { // the application's code; telling it again would not end
+            receiver.log(line.level(), line.messageWithFailure());
+        } catch (Throwable e) { // logging the callback's own failure to it would never end
             forward(new LogLine(line.time(), Level.ERROR, "io.ibid.log", "The log callback failed", e));
         }
     }

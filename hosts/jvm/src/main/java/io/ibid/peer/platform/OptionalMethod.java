@@ -23,7 +23,7 @@ record OptionalMethod(Method method) {
      * system's and that has the setter. Such a provider, which an app or Google Play installs, may ignore the newer
      * fields of {@code SSLParameters}.
      */
-    static <T> void tellConscrypt(String setter, Class<T> type, T connection, String[] values) {
+    static <T> void callConscryptSetter(String setter, Class<T> type, T connection, String[] values) {
         String name = connection.getClass().getName();
         String prefix = name.substring(0, name.lastIndexOf('.') + 1);
         if (!prefix.endsWith("org.conscrypt.") || prefix.startsWith("com.android.")) {

@@ -40,7 +40,7 @@ public final class SlimTls {
         }
         socket.setSSLParameters(parameters);
         // Conscrypt's post-quantum key shares would take over 2 kB.
-        OptionalMethod.tellConscrypt("setNamedGroups", SSLSocket.class, socket, GROUPS);
+        OptionalMethod.callConscryptSetter("setNamedGroups", SSLSocket.class, socket, GROUPS);
     }
 
     /** Excludes the other algorithms. JDK 17 has no other way to do that for a single connection. */

@@ -22,13 +22,13 @@ public enum TlsProvider {
         @Override
         public void offer(SSLSocket socket, String... protocols) {
             socket.setSSLParameters(offering(socket.getSSLParameters(), protocols));
-            OptionalMethod.tellConscrypt(OFFER, SSLSocket.class, socket, protocols);
+            OptionalMethod.callConscryptSetter(OFFER, SSLSocket.class, socket, protocols);
         }
 
         @Override
         public void offer(SSLEngine engine, String... protocols) {
             engine.setSSLParameters(offering(engine.getSSLParameters(), protocols));
-            OptionalMethod.tellConscrypt(OFFER, SSLEngine.class, engine, protocols);
+            OptionalMethod.callConscryptSetter(OFFER, SSLEngine.class, engine, protocols);
         }
 
         @Override

@@ -28,7 +28,7 @@ final class RadioTokens {
     private final int ownPrefix;
     private final List<Keys> advertised;
     private final List<Keys> recognized;
-    private int turn;
+    private int nextIndex;
 
     RadioTokens(Membership membership) {
         this.ownPrefix = RadioScheduler.prefixOf(membership.self());
@@ -65,8 +65,8 @@ final class RadioTokens {
 
     /** Returns a token with a new nonce, under the next credential. */
     synchronized byte[] next() {
-        Keys keys = advertised.get(turn);
-        turn = (turn + 1) % advertised.size();
+        Keys keys = advertised.get(nextIndex);
+        nextIndex = (nextIndex + 1) % advertised.size();
         byte[] token = new byte[Radio.ADVERTISEMENT_BYTES];
         random.nextBytes(token);
         putField(token, NONCE_BYTES, ownPrefix ^ hash(keys.encryption(), token, NONCE_BYTES));

@@ -43,7 +43,7 @@ final class Completions {
             watches = watches(starting != null);
         }
         if (watches) {
-            soon.execute(this::look);
+            soon.execute(this::check);
         }
         if (starting != null) {
             threads.execute(starting);
@@ -61,7 +61,7 @@ final class Completions {
     }
 
     /** Takes over from a delayed thread, unless another thread has already done so. */
-    private void look() {
+    private void check() {
         Run next = null;
         boolean watches = false;
         synchronized (this) {
@@ -74,7 +74,7 @@ final class Completions {
             }
         }
         if (watches) {
-            soon.execute(this::look);
+            soon.execute(this::check);
         }
         if (next != null) {
             next.run();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Stages implements AutoCloseable {
 
     private final Supplier<? extends Exception> closedError;
-    private final ThreadPoolExecutor lane;
+    private final ThreadPoolExecutor statementThread;
     private final ThreadPoolExecutor pool;
     private final StageThreads callbacks;
     private final Completions completions;
@@ -45,14 +45,14 @@ public final class Stages implements AutoCloseable {
      */
     public Stages(String name, Supplier<? extends Exception> closedError) {
         this.closedError = closedError;
-        lane = new ThreadPoolExecutor(
+        statementThread = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_THREAD_MS.value(),
                 TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
                 StatementThread.factory(name + "-statements-"));
-        lane.allowCoreThreadTimeOut(true);
+        statementThread.allowCoreThreadTimeOut(true);
         pool = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
@@ -90,7 +90,7 @@ public final class Stages implements AutoCloseable {
     public <T, R> CompletableFuture<R> submit(Callable<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
-            lane.execute(() -> {
+            statementThread.execute(() -> {
                 awaitAhead();
                 run(work, then, stage);
             });
@@ -105,7 +105,7 @@ public final class Stages implements AutoCloseable {
     public <T, R> CompletableFuture<R> submitAhead(Ahead<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
-            lane.execute(() -> {
+            statementThread.execute(() -> {
                 if (PIPELINED_WRITES.observe(!ahead.tryAcquire())) {
                     ahead.acquireUninterruptibly();
                 }
@@ -160,7 +160,7 @@ public final class Stages implements AutoCloseable {
     public <T> CompletableFuture<T> submitAside(Aside<T> work) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         if (enter(stage)) {
-            lane.execute(() -> {
+            statementThread.execute(() -> {
                 awaitAhead();
                 CountDownLatch begun = new CountDownLatch(1);
                 callbacks.execute(() -> {
@@ -184,7 +184,7 @@ public final class Stages implements AutoCloseable {
     /** Waits until all earlier work has ended, or in the case of {@link #submitAside} has begun. */
     public void awaitSubmitted() {
         CountDownLatch reached = new CountDownLatch(1);
-        lane.execute(() -> {
+        statementThread.execute(() -> {
             awaitAhead();
             reached.countDown();
         });
@@ -268,7 +268,7 @@ public final class Stages implements AutoCloseable {
     @Override
     public void close() {
         refuseNew();
-        lane.shutdown();
+        statementThread.shutdown();
         pool.shutdown();
     }
 

@@ -38,7 +38,7 @@ public final class WebSocket {
     private final HttpConnection connection;
     private final WebSocketReader reader;
     private final ReentrantLock writing = new ReentrantLock();
-    private final AtomicReference<byte @Nullable []> unansweredPing = new AtomicReference<>();
+    private final AtomicReference<byte @Nullable []> pendingPing = new AtomicReference<>();
 
     private WebSocket(HttpConnection connection, InflowMeter meter) {
         this.connection = connection;
@@ -124,15 +124,15 @@ public final class WebSocket {
      * one, as the RFC allows.
      */
     private void onPing(byte[] payload) {
-        if (unansweredPing.getAndSet(payload) == null) {
-            Platform.current().startIo("ibid-pong", this::answerPing);
+        if (pendingPing.getAndSet(payload) == null) {
+            Platform.current().startIo("ibid-pong", this::sendPong);
         }
     }
 
-    private void answerPing() {
+    private void sendPong() {
         writing.lock();
         try {
-            sendFrame(new WebSocketFrame(PONG, true, Objects.requireNonNull(unansweredPing.getAndSet(null))));
+            sendFrame(new WebSocketFrame(PONG, true, Objects.requireNonNull(pendingPing.getAndSet(null))));
         } catch (IOException broken) { // the reader reports it
             log.debug("cannot answer a WebSocket ping: {}", broken.toString());
         } finally {

@@ -393,11 +393,11 @@ final class WireLink implements Link {
         cut(why);
         enqueue(END);
         onEnd.accept(this);
-        String told = reason == null ? "closed" : reason;
+        String cause = reason == null ? "closed" : reason;
         onLoop(() -> {
             closing = true;
             if (handler != null) {
-                handler.closed(told);
+                handler.closed(cause);
                 handler = null;
             }
         });

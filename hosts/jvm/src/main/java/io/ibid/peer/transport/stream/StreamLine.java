@@ -221,7 +221,7 @@ public final class StreamLine {
                 ByteBuffer fields = ByteBuffer.wrap(packet, 1, SYN_BYTES - 1);
                 onSyn(fields.getLong(), fields.getLong());
             } else if (phase instanceof Connected(Connection connection) && (packet[0] == DATA || packet[0] == FIN)) {
-                await(() -> connection.isClosed() || hasRoom(connection.incoming));
+                await(() -> connection.isClosed() || hasCapacity(connection.incoming));
                 connection.incoming.add(packet);
                 changed.signalAll();
             }
@@ -249,7 +249,7 @@ public final class StreamLine {
 
     /** A SYN that finds the queue full is dropped, since the other end repeats its own. */
     private void sendSyn(long nonce, long echo) {
-        if (hasRoom(outgoing)) {
+        if (hasCapacity(outgoing)) {
             send(ByteBuffer.allocate(SYN_BYTES)
                     .put(SYN)
                     .putLong(nonce)
@@ -263,7 +263,7 @@ public final class StreamLine {
         changed.signalAll();
     }
 
-    private static boolean hasRoom(Queue<byte[]> packets) {
+    private static boolean hasCapacity(Queue<byte[]> packets) {
         return !STREAM_QUEUE_PACKETS.isReachedBy(packets.size());
     }
 
@@ -317,7 +317,7 @@ public final class StreamLine {
             for (byte[] message : messages) {
                 for (int from = 0; from < message.length; from += pieceBytes) {
                     int count = Math.min(pieceBytes, message.length - from);
-                    sendWhenRoom(ByteBuffer.allocate(1 + count)
+                    sendBlocking(ByteBuffer.allocate(1 + count)
                             .put(DATA)
                             .put(message, from, count)
                             .array());
@@ -327,10 +327,10 @@ public final class StreamLine {
             return written;
         }
 
-        private void sendWhenRoom(byte[] packet) throws IOException {
+        private void sendBlocking(byte[] packet) throws IOException {
             lock.lock();
             try {
-                await(() -> isClosed() || hasRoom(outgoing));
+                await(() -> isClosed() || hasCapacity(outgoing));
                 if (isClosed()) {
                     throw failure();
                 }
@@ -362,7 +362,7 @@ public final class StreamLine {
 
         @Override
         public void finish() throws IOException {
-            sendWhenRoom(new byte[] {FIN});
+            sendBlocking(new byte[] {FIN});
         }
 
         @Override

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The application's function, and the callbacks on its statements' stages, run on other threads. Those threads are
  * marked as part of the transaction, so that a write through the store fails instead of deadlocking.
  */
-final class TransactionTurn {
-    private static final long LOOK_MS = 1_000;
+final class RunningTransaction {
+    private static final long POLL_MS = 1_000;
 
     private final OpenDatabase database;
     private final Stages stages;
@@ -37,7 +37,7 @@ final class TransactionTurn {
     private final Statement<?> wake = new Statement<>("", null, result -> result);
     private boolean over;
 
-    TransactionTurn(OpenDatabase database, Stages stages, StatementWarnings warnings, boolean readOnly) {
+    RunningTransaction(OpenDatabase database, Stages stages, StatementWarnings warnings, boolean readOnly) {
         this.database = database;
         this.stages = stages;
         this.warnings = warnings;
@@ -105,14 +105,14 @@ final class TransactionTurn {
                                                     : failure);
                         }
                     });
-        } catch (Throwable e) { // the application's code; whoever waits for the transaction is told
+        } catch (Throwable e) { // thrown by the application's code, and passed to the transaction's caller
             outcome.completeExceptionally(e);
         }
     }
 
     private @Nullable Statement<?> next(TransactionScope scope) {
         try {
-            Statement<?> next = statements.poll(LOOK_MS, TimeUnit.MILLISECONDS);
+            Statement<?> next = statements.poll(POLL_MS, TimeUnit.MILLISECONDS);
             if (next == null) {
                 scope.requireInTime();
             }
