@@ -11,8 +11,8 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.context.SyncConfig;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 public final class DatabaseConfigs {
     private static final int ID_MAX_CHARS = 64;
     private static final String UUID_SHAPE = "00000000-0000-0000-0000-000000000000";
-    private static final Set<String> RESERVED = Set.of("api", "_ditto", "docs", "health", "metrics");
+    private static final List<String> RESERVED = List.of("api", "_ditto", "docs", "health", "metrics");
 
     private DatabaseConfigs() {}
 

@@ -11,6 +11,7 @@ import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.StatementHost;
 import io.ibid.runtime.sync.SyncState;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public interface EngineHost extends StatementHost {
 
     /** Returns the remedies of {@code system:sync_diagnosis} that replace those for the command line. */
     default Map<Cause, String> remedies() {
-        return Map.of();
+        return Collections.emptyMap();
     }
 
     /**

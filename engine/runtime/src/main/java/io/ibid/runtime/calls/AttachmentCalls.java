@@ -11,7 +11,7 @@ import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.attachment.Token;
 import io.ibid.runtime.logging.Excerpt;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The calls that fetch, pin and read attachments. Each handle of a client has a watch that pins its blob. Loop only. */
@@ -20,7 +20,7 @@ final class AttachmentCalls {
 
     private final AttachmentDriver attachments;
     private final Offload transfers;
-    private final Map<WatchKey, PinnedBlob> pinned = new HashMap<>();
+    private final Map<WatchKey, PinnedBlob> pinned = new LinkedHashMap<>();
 
     AttachmentCalls(Engine engine) {
         this.attachments = engine.attachments();

@@ -1,7 +1,7 @@
 package io.ibid.runtime.calls;
 
 import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -42,7 +42,7 @@ final class CallOrder {
     private final Executor loop;
 
     /** The clients that have unfinished calls. */
-    private final Map<String, Client> clients = new HashMap<>();
+    private final Map<String, Client> clients = new LinkedHashMap<>();
 
     CallOrder(Executor loop) {
         this.loop = loop;

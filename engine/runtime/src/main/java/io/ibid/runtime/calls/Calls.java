@@ -9,7 +9,6 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.logging.Excerpt;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ public final class Calls {
     private record Key(String client, long id) {}
 
     private final Outbox outbox;
-    private final Map<String, Consumer<Call>> handlers = new HashMap<>();
+    private final Map<String, Consumer<Call>> handlers = new LinkedHashMap<>();
     private final Map<Key, OpenCall> open = new LinkedHashMap<>();
     private final List<Consumer<String>> disconnectListeners = new ArrayList<>();
 

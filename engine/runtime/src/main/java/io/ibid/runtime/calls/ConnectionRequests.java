@@ -11,7 +11,7 @@ import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.PresenceJson;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ final class ConnectionRequests {
      * The requests that await a decision. Their ids are random, because a tab may send its decision again to a later
      * engine.
      */
-    private final Map<Long, Consumer<Boolean>> undecided = new HashMap<>();
+    private final Map<Long, Consumer<Boolean>> undecided = new LinkedHashMap<>();
 
     ConnectionRequests(Engine engine) {
         this.env = engine.env();

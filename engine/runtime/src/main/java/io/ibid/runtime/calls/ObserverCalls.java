@@ -9,7 +9,7 @@ import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.StatementWarnings;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -21,7 +21,7 @@ final class ObserverCalls {
     private final Engine engine;
     private final CallOrder order;
     private final StatementWarnings warnings;
-    private final Map<WatchKey, Sender> senders = new HashMap<>();
+    private final Map<WatchKey, Sender> senders = new LinkedHashMap<>();
 
     ObserverCalls(Engine engine, CallOrder order, StatementWarnings warnings) {
         this.engine = engine;

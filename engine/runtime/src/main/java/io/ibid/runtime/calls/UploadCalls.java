@@ -8,7 +8,7 @@ import io.ibid.runtime.Engine;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.attachment.BlobUpload;
 import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiConsumer;
@@ -24,7 +24,7 @@ final class UploadCalls {
 
     private final AttachmentDriver attachments;
     private final Offload offload;
-    private final Map<WatchKey, Receiving> receiving = new HashMap<>();
+    private final Map<WatchKey, Receiving> receiving = new LinkedHashMap<>();
 
     UploadCalls(Engine engine) {
         this.attachments = engine.attachments();

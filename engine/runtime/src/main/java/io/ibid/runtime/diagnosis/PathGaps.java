@@ -225,7 +225,8 @@ final class PathGaps {
          * its path that does not relay, or the start if there is no such peer.
          */
         private Map<Node, Node> blockers(Node start, Predicate<Node> isRelay) {
-            Map<Node, Node> blockers = new LinkedHashMap<>(Map.of(start, start));
+            Map<Node, Node> blockers = new LinkedHashMap<>();
+            blockers.put(start, start);
             Deque<Node> queue = new ArrayDeque<>(List.of(start));
             while (!queue.isEmpty()) {
                 Node node = queue.removeFirst();

@@ -7,7 +7,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.GraphHistory;
 import io.ibid.runtime.diagnosis.PathGaps.Ends;
 import io.ibid.runtime.diagnosis.PathGaps.Gap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ final class RelayCheck {
     private final GraphHistory history;
 
     /** The ends that lack a path even if the lost links return. */
-    private final Set<Ends> cutOff = new HashSet<>();
+    private final Set<Ends> cutOff = new LinkedHashSet<>();
 
     private RelayCheck(Facts facts, GraphHistory history) {
         this.facts = facts;

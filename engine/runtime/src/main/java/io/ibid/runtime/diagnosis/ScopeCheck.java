@@ -9,7 +9,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.sync.status.SyncFacts.Neighbour;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -26,7 +26,7 @@ final class ScopeCheck {
     private final PresenceGraph graph;
 
     /** The collections that this peer subscribes to and, if it is a server, those that its devices expect from it. */
-    private final Set<String> wanted = new HashSet<>();
+    private final Set<String> wanted = new LinkedHashSet<>();
 
     private final List<Finding> findings = new ArrayList<>();
 

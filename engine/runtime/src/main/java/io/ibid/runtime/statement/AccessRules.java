@@ -38,10 +38,11 @@ public final class AccessRules {
      * The rules of stored collections, which also cover their attachments. A device's report needs one because it
      * quotes the log.
      */
-    private static final Map<String, AccessRule> STORED =
-            Map.of(DocumentKey.SMALL_PEER_INFO, DIAGNOSTICS, SyncScopes.SUPPORT_BUNDLES, DIAGNOSTICS);
+    private static final Map<String, AccessRule> STORED = new TreeMap<>();
 
     static {
+        STORED.put(DocumentKey.SMALL_PEER_INFO, DIAGNOSTICS);
+        STORED.put(SyncScopes.SUPPORT_BUNDLES, DIAGNOSTICS);
         route(NONE, "GET /_ditto/auth/cert");
         route(NONE, "POST /_ditto/auth/login");
         route(NONE, "GET /health");
@@ -178,7 +179,7 @@ public final class AccessRules {
 
     /** Returns the stored collections that have a rule of their own. */
     public static Map<String, AccessRule> collections() {
-        return STORED;
+        return Collections.unmodifiableMap(STORED);
     }
 
     /** Returns the system collections that a small peer may read, sorted by name. */

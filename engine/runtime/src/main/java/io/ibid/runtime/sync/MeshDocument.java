@@ -19,7 +19,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -187,7 +187,7 @@ final class MeshDocument {
 
     /** Returns the number of links from each node to the nearest origin. A node without a path is missing. */
     private static Map<Node, Integer> distances(List<Node> origins, List<Node> nextToAnOrigin) {
-        Map<Node, Integer> distances = new HashMap<>();
+        Map<Node, Integer> distances = new LinkedHashMap<>();
         List<Node> frontier = origins;
         for (int distance = 0; distance == 0 || !frontier.isEmpty(); distance++) {
             List<Node> next = new ArrayList<>(distance == 0 ? nextToAnOrigin : List.of());

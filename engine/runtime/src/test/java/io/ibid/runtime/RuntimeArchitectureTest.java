@@ -1,0 +1,41 @@
+package io.ibid.runtime;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.ibid.testkit.Forbidden;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The runtime follows the core's rules, so that a browser can run it and the simulator can replay it. */
+@Tag("slow")
+class RuntimeArchitectureTest {
+    private static final JavaClasses RUNTIME = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/test-"))
+            .importPackages("io.ibid.runtime");
+
+    /** A URI is only a value, and a host supplies each {@link Executor}. */
+    @Test
+    void the_runtime_has_no_sockets_files_threads_or_timers() {
+        noClasses()
+                .should()
+                .dependOnClassesThat(Forbidden.TYPES.and(
+                        DescribedPredicate.not(belongToAnyOf(URI.class, URISyntaxException.class, Executor.class))))
+                .check(RUNTIME);
+    }
+
+    @Test
+    void the_runtime_reads_no_clock_draws_no_random_number_and_iterates_nothing_in_salted_order() {
+        noClasses()
+                .should(accessTargetWhere(Forbidden.CALLS.onResultOf((JavaAccess<?> access) -> access.getTarget())))
+                .check(RUNTIME);
+    }
+}
