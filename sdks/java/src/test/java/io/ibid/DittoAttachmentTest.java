@@ -138,7 +138,7 @@ class DittoAttachmentTest {
     }
 
     @Test
-    void the_document_holds_the_token_and_the_content_is_found_by_it() throws Exception {
+    void the_document_holds_the_token_and_the_blob_is_found_by_it() throws Exception {
         Ditto ditto = open("one");
         byte[] photo = bytes(300_000);
         try (DittoAttachment attachment =
@@ -168,7 +168,7 @@ class DittoAttachmentTest {
 
     @Test
     @Tag("slow")
-    void a_content_comes_from_the_other_peer_with_progress_and_is_there_after_a_restart() throws Exception {
+    void a_blob_comes_from_the_other_peer_with_progress_and_is_there_after_a_restart() throws Exception {
         Ditto[] peers = pair();
         byte[] video = bytes(20_000_000);
         Path file = Files.write(directory.resolve("video.mp4"), video);
@@ -266,7 +266,7 @@ class DittoAttachmentTest {
     }
 
     @Test
-    void what_cannot_be_an_attachment_is_refused_with_its_name() throws Exception {
+    void an_invalid_attachment_source_is_rejected_with_its_name() throws Exception {
         Ditto ditto = open("one");
         Path missing = directory.resolve("missing.jpg");
         assertThatThrownBy(() -> ditto.store.newAttachment(missing.toString()))
@@ -328,7 +328,7 @@ class DittoAttachmentTest {
     }
 
     @Test
-    void the_check_names_each_content_that_is_not_what_it_was() throws Exception {
+    void the_check_names_each_blob_that_has_changed() throws Exception {
         Ditto ditto = open("one");
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < 4; i++) {

@@ -76,7 +76,7 @@ class DittoJoinTest {
     }
 
     @Test
-    void an_observer_of_a_join_is_told_of_changes_in_each_of_its_collections_and_of_no_other() throws Exception {
+    void an_observer_of_a_join_is_notified_of_changes_in_each_of_its_collections_and_of_no_other() throws Exception {
         run("CREATE INDEX by_customer ON orders (customer)");
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         BlockingQueue<DittoDiff> diffs = new LinkedBlockingQueue<>();

@@ -98,7 +98,7 @@ class DittoObserverTest {
     }
 
     @Test
-    void a_listener_is_told_what_has_changed() throws Exception {
+    void a_listener_is_notified_of_changes() throws Exception {
         BlockingQueue<DittoDiff> diffs = new LinkedBlockingQueue<>();
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         DittoChangeListenerWithDiff listener = (result, diff) -> {
@@ -171,7 +171,7 @@ class DittoObserverTest {
     }
 
     @Test
-    void a_listener_that_blocks_delays_nobody_and_close_does_not_wait_for_it() throws Exception {
+    void a_listener_that_blocks_delays_no_other_and_close_does_not_wait_for_it() throws Exception {
         CountDownLatch entered = new CountDownLatch(4);
         CountDownLatch never = new CountDownLatch(1);
         for (int i = 0; i < 4; i++) {
@@ -196,7 +196,7 @@ class DittoObserverTest {
     }
 
     @Test
-    void observers_of_a_database_in_memory_are_told_too() throws Exception {
+    void observers_of_a_database_in_memory_are_notified_too() throws Exception {
         try (OpenDatabase memory = OpenDatabase.open(DatabaseOptions.peer(null, "memory"))) {
             BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
             memory.observe(

@@ -47,7 +47,7 @@ class DittoTest {
     }
 
     @Test
-    void what_is_inserted_is_read_back_in_blocking_calls() {
+    void inserted_documents_are_read_back_in_blocking_calls() {
         try (DittoQueryResult inserted = ditto.store.execute(
                 "INSERT INTO cars DOCUMENTS (:car)",
                 Map.of("car", Map.of("_id", "1", "make", "Toyota", "year", 2009)))) {
@@ -107,7 +107,7 @@ class DittoTest {
     }
 
     @Test
-    void writes_that_nobody_waits_for_are_seen_by_what_comes_behind_them() throws Exception {
+    void writes_that_are_not_awaited_are_seen_by_later_statements() throws Exception {
         DittoStore store = ditto.getStore();
         List<CompletionStage<Long>> commits = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
@@ -228,7 +228,7 @@ class DittoTest {
     }
 
     @Test
-    void a_closed_instance_says_so() {
+    void a_closed_instance_reports_that_it_is_closed() {
         ditto.close();
         assertThatThrownBy(() -> ditto.store.execute("SELECT * FROM cars"))
                 .isInstanceOfSatisfying(
@@ -243,7 +243,7 @@ class DittoTest {
 
     @Test
     @Tag("slow")
-    void an_instance_that_connects_to_a_server_works_locally_and_says_what_start_lacks() throws Exception {
+    void an_instance_with_a_server_works_locally_and_start_names_the_missing_setting() throws Exception {
         DittoConfig.Connect server = new DittoConfig.Connect.Server("https://127.0.0.1:1");
         try (Ditto other = DittoFactory.create(config().connect(server)
                 .persistenceDirectory(directory.resolve("b"))

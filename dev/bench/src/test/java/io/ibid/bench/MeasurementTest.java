@@ -24,7 +24,7 @@ final class MeasurementTest {
     }
 
     @Test
-    void a_lower_value_is_better_where_the_row_says_so() {
+    void a_lower_value_is_better_if_the_row_specifies_that() {
         assertThat(open(1.9).met()).isTrue();
         assertThat(open(2.1).met()).isFalse();
     }

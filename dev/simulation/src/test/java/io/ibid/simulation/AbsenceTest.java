@@ -31,7 +31,7 @@ class AbsenceTest extends SessionFixture {
     /** In the end, no write is missing and no deleted document has returned. */
     @Test
     @Tag("slow")
-    void who_meets_the_server_within_its_month_loses_nothing_and_brings_nothing_back() {
+    void a_device_that_meets_the_server_within_its_month_loses_nothing_and_resurrects_nothing() {
         for (long seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             SimulationRun.Report report = SimulationRun.run(Scenarios.plan(

@@ -93,7 +93,7 @@ class AttachmentPermissionTest {
     }
 
     @Test
-    void a_known_id_in_a_shared_document_gets_nothing_from_a_device_that_has_the_content() {
+    void a_known_id_in_a_shared_document_gets_nothing_from_a_device_that_has_the_blob() {
         String own = Shops.rule("a") + " || " + Shops.rule("all");
         SimulatedPeer author = shops.device(SimulatedAuthority.permit(PHOTOS, own, own), server);
         SimulatedPeer thief = shops.device(Shops.of("all"), server, author);
@@ -106,7 +106,7 @@ class AttachmentPermissionTest {
     }
 
     @Test
-    void two_shops_that_both_have_a_content_can_each_share_it() {
+    void two_shops_that_both_have_a_blob_can_each_share_it() {
         Blob logo = share(shops.device(Shops.of("a"), server), "a/logo", 100);
         assertThat(gets(server, logo)).isTrue();
         share(shops.device(Shops.of("b"), server), "b/logo", 100);
@@ -114,7 +114,7 @@ class AttachmentPermissionTest {
     }
 
     @Test
-    void a_content_that_the_server_has_from_another_shop_is_confirmed_through_a_relay() {
+    void a_blob_that_the_server_has_from_another_shop_is_confirmed_through_a_relay() {
         Blob logo = share(server, "b/logo", 100);
         SimulatedPeer relay = shops.device(Shops.of("a"), server);
         share(shops.device(Shops.of("a"), relay), "a/logo", 100);

@@ -35,7 +35,7 @@ class AttachmentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, CHUNK, CHUNK + 1, 4 * CHUNK, 4 * CHUNK + 1, 20 * CHUNK})
-    void a_content_of_any_length_comes_over_one_link_byte_for_byte(int length) {
+    void a_blob_of_any_length_comes_over_one_link_byte_for_byte(int length) {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] photo = bytes(length);
@@ -49,7 +49,7 @@ class AttachmentTest {
     }
 
     @Test
-    void what_is_here_is_there_at_once_and_without_progress() {
+    void a_local_attachment_is_fetched_at_once_and_without_progress() {
         SimulatedPeer peer = scenario.peer();
         Blob content = scenario.share(peer, PHOTO);
         AttachmentLab.Watched fetch = scenario.fetch(peer, content);
@@ -58,7 +58,7 @@ class AttachmentTest {
     }
 
     @Test
-    void the_same_content_is_kept_once() {
+    void the_same_blob_is_kept_once() {
         SimulatedPeer peer = scenario.peer();
         Blob first = scenario.add(peer, PHOTO);
         Blob second = scenario.add(peer, PHOTO);
@@ -67,7 +67,7 @@ class AttachmentTest {
     }
 
     @Test
-    void a_fetch_waits_until_somebody_has_it() {
+    void a_fetch_waits_until_a_peer_has_the_blob() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         Blob content = AttachmentLab.elsewhere(PHOTO);
@@ -170,7 +170,7 @@ class AttachmentTest {
 
     @Test
     @Tag("slow")
-    void cut_links_cost_little_and_it_goes_on_where_it_was() {
+    void cut_links_cost_little_and_the_transfer_resumes() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] video = bytes(200 * CHUNK);
@@ -195,7 +195,7 @@ class AttachmentTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void a_fetch_goes_on_after_a_death_where_it_was_saved(boolean isPowerCut) {
+    void a_fetch_resumes_from_its_saved_progress_after_a_crash(boolean isPowerCut) {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] video = bytes(200 * CHUNK);
@@ -220,7 +220,7 @@ class AttachmentTest {
     }
 
     @Test
-    void what_no_document_refers_to_is_served_to_nobody() {
+    void a_blob_that_no_document_refers_to_is_served_to_no_peer() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         Blob content = scenario.add(has, PHOTO);
@@ -235,7 +235,7 @@ class AttachmentTest {
     }
 
     @Test
-    void what_only_documents_refer_to_that_stay_here_stays_here_too() {
+    void a_blob_that_only_local_documents_refer_to_stays_local_too() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
@@ -279,7 +279,7 @@ class AttachmentTest {
     }
 
     @Test
-    void what_nobody_needs_is_forgotten_after_ten_minutes_of_grace_unless_it_is_held() {
+    void an_unneeded_blob_is_deleted_after_ten_minutes_of_grace_unless_it_is_held() {
         SimulatedPeer peer = scenario.peer();
         Blob referred = scenario.share(peer, bytes(300_000));
         Blob held = scenario.add(peer, bytes(300_001));

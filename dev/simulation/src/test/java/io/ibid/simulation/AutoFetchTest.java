@@ -76,7 +76,7 @@ class AutoFetchTest {
     }
 
     @Test
-    void a_content_arrives_from_behind_a_relay() {
+    void a_blob_arrives_from_behind_a_relay() {
         Fixture fixture = new Fixture(new Lab()).fetching();
         SimulatedPeer camera = fixture.photos.peer(fixture.device());
         fixture.lab.run(3_000);
@@ -87,7 +87,7 @@ class AutoFetchTest {
     }
 
     @Test
-    void what_was_missing_at_the_start_is_fetched_and_reaches_no_other_device() {
+    void a_blob_that_was_missing_at_the_start_is_fetched_and_reaches_no_other_device() {
         Fixture fixture = new Fixture(new Lab());
         SimulatedPeer camera = fixture.device();
         SimulatedPeer viewer = fixture.device();
@@ -116,7 +116,7 @@ class AutoFetchTest {
     }
 
     @Test
-    void missing_contents_do_not_delay_the_others() {
+    void missing_blobs_do_not_delay_the_others() {
         Fixture fixture = new Fixture(new Lab()).fetching();
         fixture.loseContents(300);
         SimulatedPeer camera = fixture.lab.peer(false);
@@ -128,7 +128,7 @@ class AutoFetchTest {
     }
 
     @Test
-    void missing_contents_are_asked_for_less_and_less_often() {
+    void missing_blobs_are_asked_for_less_and_less_often() {
         Fixture fixture = new Fixture(new Lab()).fetching();
         fixture.device();
         fixture.loseContents(1);

@@ -53,7 +53,7 @@ class BackfillTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void a_backfill_that_breaks_off_goes_on_where_it_was() {
+    void an_interrupted_backfill_resumes_where_it_stopped() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -71,7 +71,7 @@ class BackfillTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void it_goes_on_after_a_restart_of_the_sender_too() {
+    void it_resumes_after_a_restart_of_the_sender_too() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -103,7 +103,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
-    void a_backfill_that_is_shown_in_part_is_not_completed_by_somebody_else_until_its_server_is_given_up() {
+    void a_partly_visible_backfill_is_not_completed_by_another_peer_until_its_server_is_abandoned() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         SimulatedPeer friend = lab.peer(false);
@@ -134,7 +134,7 @@ class BackfillTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void what_was_shown_need_not_come_again_after_a_restart() {
+    void visible_documents_are_not_resent_after_a_restart() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -150,7 +150,7 @@ class BackfillTest extends SessionFixture {
     /** The device shows documents without their causal dependencies, so it must not pass them on. */
     @Test
     @Tag("slow")
-    void who_shows_a_part_of_a_backfill_tells_others_only_when_it_has_ended() {
+    void a_peer_that_shows_a_part_of_a_backfill_relays_it_only_when_it_has_ended() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         SimulatedPeer friend = lab.peer(false);
@@ -199,7 +199,7 @@ class BackfillTest extends SessionFixture {
      * known.
      */
     @Test
-    void what_had_to_come_again_is_asked_for_in_the_next_session() {
+    void a_document_that_had_to_be_resent_is_requested_in_the_next_session() {
         assertThat(hasPainted()).isTrue();
         try (Tuning.Scope broken = Ablation.NEEDLOST.install()) {
             assertThat(hasPainted()).isFalse();
@@ -240,7 +240,7 @@ class BackfillTest extends SessionFixture {
     /** A delta that was applied early does not fit, and the CUT that ends the backfill arrives before that is known. */
     @Test
     @Tag("slow")
-    void what_cannot_be_shown_early_is_a_part_of_the_backfill_all_the_same() {
+    void changes_that_cannot_be_shown_early_are_still_a_part_of_the_backfill() {
         for (int count = 1; count < 60; count++) {
             assertThat(isPaintedInAnyCase(count)).as("%s cars", count).isTrue();
         }

@@ -86,7 +86,7 @@ class BlobDamageTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void damaged_contents_are_listed_and_hold_back_only_their_own_commits(Damage damage) {
+    void damaged_blobs_are_listed_and_hold_back_only_their_own_commits(Damage damage) {
         damage.apply(till, photo);
         for (int i = 1; i < 6; i++) {
             damage.apply(till, fixture.photos.share(till, "p" + i, bytes(LENGTH + i)));
@@ -116,14 +116,14 @@ class BlobDamageTest {
     }
 
     @Test
-    void a_damaged_content_is_delivered_if_the_server_has_it_from_elsewhere() {
+    void a_damaged_blob_is_delivered_if_the_server_has_it_from_elsewhere() {
         damageAndRead(till);
         fixture.photos.add(fixture.server, bytes(LENGTH));
         deliver();
     }
 
     @Test
-    void a_damaged_content_can_be_given_up() {
+    void a_damaged_blob_can_be_discarded() {
         damageAndRead(till);
         fixture.connect(till, fixture.server);
         fixture.lab.run(1_000);
@@ -144,7 +144,7 @@ class BlobDamageTest {
     }
 
     @Test
-    void a_server_lists_a_damaged_content_as_missing_and_fetches_it_again() {
+    void a_server_lists_a_damaged_blob_as_missing_and_fetches_it_again() {
         deliver();
         fixture.lab.run(60_000);
         damageAndRead(fixture.server);

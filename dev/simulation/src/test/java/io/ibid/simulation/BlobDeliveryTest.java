@@ -209,7 +209,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void the_synced_commit_waits_for_the_content_even_across_a_restart_of_the_server() {
+    void the_synced_commit_waits_for_the_blob_even_across_a_restart_of_the_server() {
         Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         fixture.connect(till, fixture.server);
@@ -304,7 +304,7 @@ class BlobDeliveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_content_whose_document_the_server_has_deleted_or_evicted_does_not_stay(boolean isDeleted) {
+    void a_blob_whose_document_the_server_has_deleted_or_evicted_does_not_stay(boolean isDeleted) {
         Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = leaveBehind(fixture, till, fixture.server, "p");
@@ -405,7 +405,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void a_content_that_has_outlived_its_document_can_be_given_up() {
+    void a_blob_that_has_outlived_its_document_can_be_discarded() {
         Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = leaveBehind(fixture, till, fixture.server, "p");
@@ -512,7 +512,7 @@ class BlobDeliveryTest {
 
     @ParameterizedTest
     @CsvSource({"delete, CURRENT", "overwrite, CURRENT", "delete, V0_2_0", "overwrite, V0_2_0"})
-    void a_content_goes_when_the_change_that_has_dropped_its_token_is_delivered(String how, Release release) {
+    void a_blob_is_removed_when_the_change_that_has_dropped_its_token_is_delivered(String how, Release release) {
         Fixture fixture = new Fixture(Lab.slow(100_000), release);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
@@ -721,7 +721,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void a_server_with_another_store_gets_a_delivered_content_again() {
+    void a_server_with_another_store_gets_a_delivered_blob_again() {
         Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
@@ -750,7 +750,7 @@ class BlobDeliveryTest {
         "2500, 10000, 1, 150000",
         "1000, 60000, 0, 150000"
     })
-    void a_download_over_a_breaking_link_costs_little_more_than_its_content(
+    void a_download_over_a_breaking_link_costs_little_more_than_its_blob(
             int bytesPerSecond, int breaksEveryMs, int relays, int length) {
         Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
         Blob photo = fixture.photos.share(fixture.server, bytes(length));
@@ -781,7 +781,7 @@ class BlobDeliveryTest {
         "2500, 10000, 0, 2, 150000",
         "2500, 15000, 1, 1, 150000"
     })
-    void a_slow_or_breaking_link_carries_little_more_than_the_contents(
+    void a_slow_or_breaking_link_carries_little_more_than_the_blobs(
             int bytesPerSecond, int breaksEveryMs, int relays, int count, int length) {
         Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
         SimulatedPeer till = fixture.device(Permissions.ALL);

@@ -124,7 +124,7 @@ class BlobErasureTest {
     }
 
     @Test
-    void a_backup_keeps_the_contents_and_not_their_grace_periods() {
+    void a_backup_keeps_the_blobs_and_not_their_grace_periods() {
         setGrace();
         Blob photo = upload(300_000);
         attachments(server).pauseCollection(() -> {});
@@ -159,7 +159,7 @@ class BlobErasureTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_token_that_is_stored_as_an_ordinary_object_keeps_its_content(boolean isInArray) {
+    void a_token_that_is_stored_as_an_ordinary_object_keeps_its_blob(boolean isInArray) {
         setGrace();
         Blob photo = upload(100);
         Value image = isInArray
@@ -186,7 +186,7 @@ class BlobErasureTest {
     }
 
     @Test
-    void erasing_all_spares_fresh_uploads_and_contents_in_use() {
+    void erasing_all_spares_fresh_uploads_and_blobs_in_use() {
         Blob old = upload(100);
         Blob open = fixture.photos.add(server, bytes(200));
         fixture.lab.run(61 * MINUTE_MS);
@@ -204,7 +204,7 @@ class BlobErasureTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"p", "another"})
-    void an_offline_device_that_refers_to_an_erased_content_delivers_it_again(String id) {
+    void an_offline_device_that_refers_to_an_erased_blob_delivers_it_again(String id) {
         SimulatedPeer till = subscriber();
         Blob photo = fixture.photos.share(till, bytes(300_000));
         fixture.awaitDelivery(till, photo);
@@ -235,7 +235,7 @@ class BlobErasureTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 5, 8, 13, 21, 34})
-    void a_reference_that_races_with_the_erasure_gets_its_content(int delayMs) {
+    void a_reference_that_races_with_the_erasure_gets_its_blob(int delayMs) {
         Blob photo = upload(300_000);
         SimulatedPeer till = subscriber();
         fixture.lab.run(1_000);
@@ -246,7 +246,7 @@ class BlobErasureTest {
     }
 
     @Test
-    void only_the_sole_uploader_can_withdraw_a_content() {
+    void only_the_sole_uploader_can_withdraw_a_blob() {
         Blob sole = fixture.photos.add(server, bytes(100));
         Blob shared = fixture.photos.add(server, bytes(200));
         upload(200);

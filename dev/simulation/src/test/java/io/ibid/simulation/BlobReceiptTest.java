@@ -36,7 +36,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void a_content_whose_fsync_has_failed_is_not_confirmed() {
+    void a_blob_whose_fsync_has_failed_is_not_confirmed() {
         Blob photo = startUpload(200_000);
         fixture.server.disk().inject(PowerCutStorage.Fault.SYNC_ERROR);
         fixture.lab.run(20_000);
@@ -47,7 +47,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void a_content_that_is_declined_for_now_holds_back_its_commit_under_a_login_that_may_not_write() {
+    void a_blob_that_is_declined_for_now_holds_back_its_commit_under_a_login_that_may_not_write() {
         Blob photo = startUpload(400_000);
         long commit = Lab.head(till);
         fixture.server.blobs().fill(true);
@@ -61,7 +61,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void a_content_that_the_server_cannot_keep_is_listed_and_arrives_once_it_can() {
+    void a_blob_that_the_server_cannot_keep_is_listed_and_arrives_once_it_can() {
         fixture.server.blobs().keepFiles(false);
         Blob photo = startUpload(300_000);
         assertThat(undelivered(till)).extracting(Undelivered::reason).containsExactly("attachmentTooBig");
@@ -72,7 +72,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void a_content_can_be_given_up_while_its_evicted_document_waits() {
+    void a_blob_can_be_discarded_while_its_evicted_document_waits() {
         fixture.server.blobs().keepFiles(false);
         Blob photo = startUpload(300_000);
         fixture.disconnect(till, fixture.server);
@@ -86,7 +86,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void giving_up_a_content_keeps_the_documents_changes() {
+    void discarding_a_blob_keeps_the_documents_changes() {
         fixture.server.blobs().keepFiles(false);
         Blob photo = startUpload(300_000);
         fixture.disconnect(till, fixture.server);

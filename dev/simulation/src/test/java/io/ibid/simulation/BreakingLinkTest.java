@@ -222,7 +222,7 @@ class BreakingLinkTest extends SessionFixture {
     }
 
     @Test
-    void a_sender_of_an_earlier_release_is_told_of_all_evictions_at_once() {
+    void a_sender_of_an_earlier_release_receives_all_evictions_at_once() {
         start(Link.FAST, OPEN_ORDERS);
         server.die(false);
         server.release = Release.V0_2_0;

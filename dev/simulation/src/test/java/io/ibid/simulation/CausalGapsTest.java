@@ -54,7 +54,7 @@ class CausalGapsTest extends SessionFixture {
     }
 
     @Test
-    void nothing_is_counted_where_everybody_passes_on_what_others_want() {
+    void nothing_is_counted_if_every_peer_relays_the_subscriptions_of_the_others() {
         meet(QUESTIONS, ANSWERS);
         Lab.process(ben).database().sync().connect(anna.address());
         lab.run(5_000);

@@ -233,7 +233,7 @@ class ChangeOfUserTest {
     }
 
     @Test
-    void a_login_spares_a_content_whose_token_is_not_written_yet() {
+    void a_login_spares_a_blob_whose_token_is_not_written_yet() {
         Blob photo = shops.attachments.add(till, AttachmentLab.bytes(1_000));
         database().attachments().unpin(photo.id());
 

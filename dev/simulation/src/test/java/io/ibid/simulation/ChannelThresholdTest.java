@@ -102,7 +102,7 @@ class ChannelThresholdTest {
     @MethodSource("seeds")
     void presence_converges_after_any_faults(int seed) {
         try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
-            new PresenceTest().whatever_has_happened_everybody_sees_the_same_when_it_is_over(seed);
+            new PresenceTest().all_peers_see_the_same_graph_after_any_sequence_of_faults(seed);
         }
     }
 
@@ -182,10 +182,10 @@ class ChannelThresholdTest {
     void a_server_fetches_attachments_by_itself() {
         AutoFetchTest tests = new AutoFetchTest();
         try (Tuning.Scope scope = install(Tuning.production())) {
-            tests.missing_contents_are_asked_for_less_and_less_often();
+            tests.missing_blobs_are_asked_for_less_and_less_often();
         }
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_QUEUED_IDS, 2)) {
-            tests.missing_contents_do_not_delay_the_others();
+            tests.missing_blobs_do_not_delay_the_others();
         }
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 6_000)) {
             tests.a_slow_link_delivers_everything();
@@ -263,7 +263,7 @@ class ChannelThresholdTest {
     }
 
     @Test
-    void wants_of_attachments_that_nobody_has_do_not_block_the_others() {
+    void wants_of_attachments_that_no_peer_has_do_not_block_the_others() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PEER_WANTS, 2)) {
             AttachmentLab fixture = new AttachmentLab();
             SimulatedPeer owner = fixture.peer();
@@ -291,7 +291,7 @@ class ChannelThresholdTest {
     }
 
     @Test
-    void a_fetch_goes_on_after_its_want_has_expired_at_the_relay() {
+    void a_fetch_continues_after_its_want_has_expired_at_the_relay() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS, 3_000)) {
             AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
             SimulatedPeer owner = fixture.peer();
@@ -357,7 +357,7 @@ class ChannelThresholdTest {
     }
 
     @Test
-    void chunks_that_arrive_faster_than_they_are_hashed_wait_their_turn() {
+    void chunks_that_arrive_faster_than_they_are_hashed_are_queued() {
         Tuning tuning = Tuning.production()
                 .with(ChannelThreshold.ATTACHMENT_HASHING_WORKERS, 1)
                 .with(ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS, 1);

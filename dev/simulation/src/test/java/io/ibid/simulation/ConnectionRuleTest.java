@@ -163,7 +163,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void a_withdrawn_candidate_keeps_its_link_and_stopped_sync_dials_nobody() {
+    void a_withdrawn_candidate_keeps_its_link_and_stopped_sync_dials_no_peer() {
         List<SimulatedPeer> pair = mesh.peers(2);
         SimulatedPeer dialer = pair.getFirst();
         database(dialer).sync().stop();
@@ -309,7 +309,7 @@ class ConnectionRuleTest {
     // ---- limits
 
     @Test
-    void the_seventh_is_told_that_the_hub_is_at_capacity_and_retries_until_there_is_room() {
+    void the_seventh_learns_that_the_hub_is_at_capacity_and_retries_until_a_link_is_free() {
         SimulatedPeer hub = mesh.peer(EVERYTHING);
         List<SimulatedPeer> spokes = mesh.peers(6, EVERYTHING);
         spokes.forEach(spoke -> discover(spoke, List.of(hub)));
@@ -327,7 +327,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void the_neighbors_of_a_full_hub_make_room_for_a_peer_that_sees_only_the_hub() {
+    void the_neighbors_of_a_full_hub_free_a_link_for_a_peer_that_sees_only_the_hub() {
         SimulatedPeer hub = mesh.peer(EVERYTHING);
         List<SimulatedPeer> spokes = mesh.peers(6, EVERYTHING);
         spokes.forEach(spoke -> discover(spoke, List.of(hub)));
@@ -363,7 +363,7 @@ class ConnectionRuleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void a_low_limit_holds_at_once_and_still_connects_everybody(int limit) {
+    void a_low_limit_applies_at_once_and_still_connects_all_peers(int limit) {
         List<SimulatedPeer> peers = mesh.peers(10, EVERYTHING);
         discoverEachOther(peers);
         lab.run(SETTLE_MS);

@@ -87,7 +87,7 @@ class FanoutTest {
     }
 
     @Test
-    void a_write_that_concerns_nobody_reaches_no_session_and_sends_nothing() {
+    void a_write_that_concerns_no_device_reaches_no_session_and_sends_nothing() {
         connectShops();
         lab.sent.clear();
 

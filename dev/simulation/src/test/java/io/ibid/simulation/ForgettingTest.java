@@ -82,7 +82,7 @@ class ForgettingTest extends SessionFixture {
      */
     @Test
     @Tag("slow")
-    void who_was_away_too_long_hears_of_a_deletion_by_way_of_the_server() {
+    void a_peer_that_was_away_too_long_learns_of_a_deletion_from_the_server() {
         server = lab.peer(true);
         device = lab.peer(false);
         SimulatedPeer friend = lab.peer(false);

@@ -108,7 +108,7 @@ class HeldTest extends SessionFixture {
 
     /** The same run with the rule disabled. */
     @Test
-    void without_the_question_the_old_version_stays_for_ever() {
+    void without_the_held_request_the_old_version_stays_for_ever() {
         try (Tuning.Scope broken = Ablation.NOHELD.install()) {
             deviceAway();
             paint(server, lab, "c", "red");
@@ -140,7 +140,7 @@ class HeldTest extends SessionFixture {
     }
 
     @Test
-    void a_document_that_leaves_after_the_question_is_not_lost() {
+    void a_document_that_leaves_after_the_held_request_is_not_lost() {
         deviceAway();
         lab.write(server, t -> Lab.insert(t, "cars", "d", "color", "blue"));
         paint(server, lab, "c", "red");
@@ -205,7 +205,7 @@ class HeldTest extends SessionFixture {
 
     /** Eight bytes for each candidate document, however many are held. */
     @Test
-    void a_few_documents_in_question_are_listed() {
+    void a_few_candidate_documents_are_listed() {
         manyCars(2_000, 20);
         deviceBack();
         assertThat(said())
@@ -227,7 +227,7 @@ class HeldTest extends SessionFixture {
 
     @Test
     @Tag("long")
-    void more_documents_than_one_question_takes() {
+    void more_documents_than_fit_into_one_request() {
         manyCars(70_000, 25_000);
         deviceBack();
         lab.run(10_000);

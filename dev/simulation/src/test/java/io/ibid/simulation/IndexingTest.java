@@ -167,7 +167,7 @@ class IndexingTest {
     }
 
     @Test
-    void a_build_goes_on_where_it_stood_after_a_power_cut() {
+    void a_build_resumes_after_a_power_cut() {
         create(false);
         runUntilProgress(0.5);
         peer.die(true);
@@ -263,7 +263,7 @@ class IndexingTest {
     }
 
     @Test
-    void who_waits_for_an_index_hears_of_a_disk_that_fails_and_of_the_end() {
+    void a_waiter_for_an_index_is_notified_of_a_failing_disk_and_of_the_end() {
         create(false);
         runUntilProgress(0.3);
         peer.disk().inject(PowerCutStorage.Fault.DISK_FULL);

@@ -116,7 +116,7 @@ class InterruptionTest extends SessionFixture {
     }
 
     @Test
-    void what_was_under_way_when_a_subscription_was_cancelled_comes_with_the_next_one() {
+    void changes_in_flight_when_a_subscription_was_cancelled_arrive_with_the_next_one() {
         connect();
         lab.begin(server, t -> Lab.insert(t, "cars", "theirs", "x", 1));
         await(server, Message.Chunk.class::isInstance);

@@ -177,7 +177,7 @@ class LanesTest extends SessionFixture {
     }
 
     @Test
-    void a_backfill_that_nobody_wants_any_more_is_forgotten() {
+    void a_backfill_without_a_subscription_is_discarded() {
         slowly();
         connect();
         insertBikes(4_000);

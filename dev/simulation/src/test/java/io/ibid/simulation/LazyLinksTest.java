@@ -105,7 +105,7 @@ class LazyLinksTest extends SessionFixture {
     }
 
     @Test
-    void what_nobody_else_brings_is_asked_for_soon() {
+    void a_change_that_no_other_peer_sends_is_requested_soon() {
         triangle();
         for (SimulatedPeer away : List.of(server, friend)) {
             away.die(true); // nobody is told, so that links seem to be there

@@ -206,7 +206,7 @@ class LinkTest extends SessionFixture {
     }
 
     @Test
-    void a_stopped_peer_says_so_and_starts_again_where_it_was() {
+    void a_stopped_peer_reports_its_stop_and_resumes_after_a_restart() {
         connect();
         Lab.process(device).database().sync().stop();
         lab.run(100);

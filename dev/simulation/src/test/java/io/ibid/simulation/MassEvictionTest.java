@@ -78,7 +78,7 @@ class MassEvictionTest extends SessionFixture {
 
     /** Earlier releases name any number of evictions. */
     @Test
-    void a_sender_that_is_told_of_too_many_reconnects_once() {
+    void a_sender_that_receives_too_many_evictions_reconnects_once() {
         assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.QUEUED_EVICTIONS, 100)))
                 .containsExactly(FaultCode.BUSY);
     }

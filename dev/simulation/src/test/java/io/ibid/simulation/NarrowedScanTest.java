@@ -122,7 +122,7 @@ class NarrowedScanTest {
     }
 
     @Test
-    void all_backfills_share_room_for_eight_full_lists_and_return_it() {
+    void all_backfills_share_space_for_eight_full_lists_and_return_it() {
         try (Tuning.Scope scope = narrowed().with(SHORTLIST_DOCUMENTS, 20).install()) {
             lab = Lab.slow(10_000);
             startServer();

@@ -31,7 +31,7 @@ class PermissionTest {
     }
 
     @Test
-    void an_eviction_is_not_told_to_who_may_not_know_of_the_document() {
+    void an_eviction_is_not_sent_to_a_peer_that_may_not_read_the_document() {
         Lab lab = new Lab();
         SimulatedPeer server = lab.peer(true);
         server.guard(SimulatedAuthority.allBut(ScenarioDriver.key("secret")));

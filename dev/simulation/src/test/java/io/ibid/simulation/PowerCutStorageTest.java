@@ -87,7 +87,7 @@ final class PowerCutStorageTest {
     }
 
     @Test
-    void nobody_knows_what_a_failed_write_left_on_the_disk() {
+    void the_state_of_the_disk_after_a_failed_write_is_unknown() {
         SortedMap<Integer, Integer> timesByKept = new TreeMap<>();
         for (long seed = 0; seed < 100; seed++) {
             PowerCutStorage storage = new PowerCutStorage(seed);
@@ -103,7 +103,7 @@ final class PowerCutStorageTest {
     }
 
     @Test
-    void nobody_knows_what_a_failed_sync_made_durable() {
+    void the_durable_state_after_a_failed_fsync_is_unknown() {
         SortedMap<Integer, Integer> timesByKept = new TreeMap<>();
         for (long seed = 0; seed < 100; seed++) {
             PowerCutStorage storage = new PowerCutStorage(seed);

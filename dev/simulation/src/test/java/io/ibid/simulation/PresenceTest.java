@@ -74,7 +74,7 @@ class PresenceTest {
     }
 
     @Test
-    void a_neighbour_is_seen_at_once_and_the_others_when_they_are_told_of() {
+    void a_neighbour_is_seen_at_once_and_other_peers_when_their_records_arrive() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         SimulatedPeer c = peer(b);
@@ -88,7 +88,7 @@ class PresenceTest {
     }
 
     @Test
-    void who_leaves_is_gone_everywhere_and_so_is_who_was_seen_through_him() {
+    void a_peer_that_leaves_disappears_everywhere_with_the_peers_behind_it() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         SimulatedPeer c = peer(b);
@@ -127,7 +127,7 @@ class PresenceTest {
     }
 
     @Test
-    void what_has_changed_while_a_peer_had_no_links_is_told_when_it_returns() {
+    void changes_made_while_a_peer_had_no_links_are_announced_when_it_returns() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         lab.run(4_000);
@@ -159,7 +159,7 @@ class PresenceTest {
     }
 
     @Test
-    void what_an_application_tells_of_itself_reaches_everybody() {
+    void the_description_of_an_application_reaches_all_peers() {
         SimulatedPeer a = peer();
         SimulatedPeer c = peer(peer(a));
         lab.run(4_000);
@@ -181,7 +181,7 @@ class PresenceTest {
     }
 
     @Test
-    void what_somebody_on_the_way_has_changed_is_not_believed() {
+    void a_record_that_a_relay_has_changed_is_not_believed() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         SimulatedPeer c = peer(b);
@@ -218,7 +218,7 @@ class PresenceTest {
     }
 
     @Test
-    void a_server_shows_as_a_mark_alone_and_nobody_is_seen_through_it() {
+    void a_server_shows_only_as_a_flag_and_no_peer_is_seen_through_it() {
         SimulatedPeer server = lab.peer(true);
         lab.start(server, List.of());
         SimulatedPeer a = peer(server);
@@ -267,7 +267,7 @@ class PresenceTest {
     }
 
     @Test
-    void peers_that_nobody_has_introduced_say_nothing() {
+    void peers_without_a_description_send_no_presence() {
         SimulatedPeer a = lab.peer(false);
         SimulatedPeer b = lab.peer(false);
         List<Integer> said = new ArrayList<>();
@@ -303,7 +303,7 @@ class PresenceTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     @Tag("slow")
-    void whatever_has_happened_everybody_sees_the_same_when_it_is_over(int seed) {
+    void all_peers_see_the_same_graph_after_any_sequence_of_faults(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int count = random.nextInt(3, 12);
         List<List<SimulatedPeer>> dials = new ArrayList<>();

@@ -578,7 +578,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
-    void what_a_gateway_has_staged_under_the_servers_store_id_is_not_reused_for_the_server() {
+    void data_that_a_gateway_has_staged_under_the_servers_store_id_is_not_reused_for_the_server() {
         setPrice(server, "tea", 2);
         SimulatedPeer gateway = till(server);
         lab.run(2_000);

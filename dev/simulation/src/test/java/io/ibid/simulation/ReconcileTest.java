@@ -128,7 +128,7 @@ class ReconcileTest extends SessionFixture {
     }
 
     @Test
-    void who_has_nothing_is_sent_everything_without_many_words() {
+    void an_empty_peer_is_sent_everything_with_few_messages() {
         connect();
         insertCars(server, 50);
         lab.run(1_000);
@@ -230,7 +230,7 @@ class ReconcileTest extends SessionFixture {
 
     /** The same run with the rule disabled. */
     @Test
-    void numbers_alone_do_not_tell_sets_apart() {
+    void counts_alone_do_not_distinguish_sets() {
         try (Tuning.Scope broken = Ablation.RECONCOUNT.install()) {
             twoCopies(20, CARS);
             lab.start(friend, List.of(), CARS);

@@ -44,7 +44,7 @@ class RecordedSessionTest extends SessionFixture {
 
     @ParameterizedTest
     @FieldSource("KEPT")
-    void what_an_earlier_version_has_said_is_understood(String name) throws IOException {
+    void the_sessions_of_earlier_versions_are_understood(String name) throws IOException {
         String recorded = recorded(name);
         List<String> sent =
                 recorded.lines().filter(line -> !line.startsWith(" ")).toList();

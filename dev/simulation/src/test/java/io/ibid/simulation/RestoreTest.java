@@ -103,7 +103,7 @@ class RestoreTest {
      * The other peer still has a half-open session with the former store, while the restored one is being backfilled.
      */
     @Test
-    void what_the_former_store_acknowledged_does_not_count_for_the_restored_one() {
+    void acknowledgements_of_the_former_store_do_not_count_for_the_restored_one() {
         lab = Lab.slow(20_000);
         one = lab.peer(false);
         other = lab.peer(false);
@@ -129,7 +129,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more() {
+    void an_unnoticed_restore_is_proved_by_the_first_remote_peer_that_has_seen_more() {
         begin();
         StoreId before = storeId(one);
         restore(false);

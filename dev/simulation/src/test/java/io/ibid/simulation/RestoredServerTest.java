@@ -462,7 +462,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void a_content_that_the_app_gives_up_is_not_kept() {
+    void a_blob_that_the_app_discards_is_not_kept() {
         shop.disconnect();
         Blob photo = shop.fixture.photos.share(shop.till, bytes(300_000));
         shop.fixture.evict(shop.till, "p");

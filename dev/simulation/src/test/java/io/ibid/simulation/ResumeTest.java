@@ -275,7 +275,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
-    void an_upload_resumes_after_the_sender_was_killed_and_the_server_was_not_told() {
+    void an_upload_resumes_after_the_sender_was_killed_without_notifying_the_server() {
         meetAndPart(CARS);
         writeBacklog(device);
         breakLink = () -> device.die(true);
@@ -285,7 +285,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void what_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
+    void data_that_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
         lab = Lab.slow(BYTES_PER_SECOND, 0);
         meetAndPart(CARS);
         String text = text(BACKLOG_BYTES / 2);
@@ -300,7 +300,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
-    void what_one_user_has_sent_in_part_is_not_applied_in_the_session_of_the_next() {
+    void a_partial_transfer_of_one_user_is_not_applied_in_the_session_of_the_next() {
         server = lab.peer(true);
         server.logIn(Grant.SERVER);
         SimulatedPeer till = lab.peer(false);
@@ -342,7 +342,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
-    void what_is_kept_for_reuse_gives_way_when_the_staging_area_is_full() {
+    void data_that_is_kept_for_reuse_is_dropped_when_the_staging_area_is_full() {
         meetAndPart(CARS);
         server.die(false);
         server.stagingBytesMax = BACKLOG_BYTES * 11 / 10;

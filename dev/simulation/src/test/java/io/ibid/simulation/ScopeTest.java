@@ -63,7 +63,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void the_log_says_once_from_whom_a_scope_keeps_what_he_subscribes_to() {
+    void the_log_names_once_the_peer_from_which_a_scope_withholds_a_subscribed_collection() {
         star();
         scope(device, "cars", SyncScope.LOCAL_PEER_ONLY);
         List<String> warnings = Warnings.of("io.ibid.core.sync.send", () -> {
@@ -144,7 +144,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void a_scope_that_opens_while_nobody_is_connected_is_noticed_at_the_next_contact() {
+    void a_scope_that_opens_while_no_peer_is_connected_is_noticed_at_the_next_contact() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "known", "color", "red"));
         lab.run(500);
@@ -216,7 +216,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void a_filter_is_told_once_and_not_with_every_cut() {
+    void a_filter_is_sent_once_and_not_with_every_cut() {
         star();
         scope(device, "cars", SyncScope.LOCAL_PEER_ONLY);
         lab.sent.clear();

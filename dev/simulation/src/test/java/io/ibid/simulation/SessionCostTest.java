@@ -93,7 +93,7 @@ class SessionCostTest extends SessionFixture {
     /** The sender has had no time to record its position, and would start from the beginning. */
     @Test
     @Tag("slow")
-    void who_is_cut_off_right_after_the_first_backfill_does_not_send_it_back() {
+    void a_peer_that_is_cut_off_right_after_the_first_backfill_does_not_send_it_back() {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());
@@ -136,7 +136,7 @@ class SessionCostTest extends SessionFixture {
     }
 
     @Test
-    void a_change_that_nobody_wants_is_one_small_cut_a_second() {
+    void changes_without_a_subscriber_cost_one_small_cut_a_second() {
         connect();
         lab.run(3_000);
         int bytes = lab.bytesWhile(() -> {
@@ -153,7 +153,7 @@ class SessionCostTest extends SessionFixture {
     }
 
     @Test
-    void two_idle_peers_say_nothing_but_ping() {
+    void two_idle_peers_send_only_pings() {
         connect();
         insertCars(device, 10);
         lab.run(40_000);

@@ -173,7 +173,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_new_subscription_brings_old_documents_and_a_known_one_goes_on_from_where_it_stood() {
+    void a_new_subscription_brings_old_documents_and_a_known_one_resumes() {
         connect();
         lab.write(server, t -> Lab.insert(t, "cars", "c", "x", 1));
         lab.write(server, t -> Lab.insert(t, "bikes", "b", "x", 1));
@@ -219,7 +219,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_query_that_was_cancelled_before_a_restart_goes_on_where_it_stood() {
+    void a_query_that_was_cancelled_before_a_restart_resumes_where_it_stopped() {
         connect();
         insertCars(server, 200);
         lab.run(1_000);

@@ -77,7 +77,7 @@ class StagingTest extends SessionFixture {
     /** Two transactions of 8 MB, each 160 seconds in flight, and space for only one. */
     @Test
     @Tag("slow")
-    void a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others() {
+    void a_remote_peer_whose_changes_do_not_end_while_staging_is_full_yields_to_the_others() {
         lab = Lab.slow(50_000);
         connectSenders(2, 8_500_000);
         lab.subscribe(device, BIKES);

@@ -116,15 +116,15 @@ class SyncThresholdTest extends SessionFixture {
 
     private void scenariosOfOtherTests() {
         new LinkTest().a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once();
-        new RestoreTest().a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more();
-        new StagingTest().a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();
+        new RestoreTest().an_unnoticed_restore_is_proved_by_the_first_remote_peer_that_has_seen_more();
+        new StagingTest().a_remote_peer_whose_changes_do_not_end_while_staging_is_full_yields_to_the_others();
         new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);
         new SetAsideTest().a_small_record_that_is_huge_on_the_wire_stops_only_itself(9_000);
         new DocumentBoundsTest().a_peer_of_an_earlier_release_is_sent_no_entry_that_it_would_reject();
         new StalePeerTest()
                 .the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(
                         SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);
-        new MassEvictionTest().a_sender_that_is_told_of_too_many_reconnects_once();
+        new MassEvictionTest().a_sender_that_receives_too_many_evictions_reconnects_once();
     }
 
     private void tooManyRounds() {

@@ -612,7 +612,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void the_server_does_not_tell_whether_it_has_the_changes_of_another_device() {
+    void the_server_does_not_reveal_whether_it_has_the_changes_of_another_device() {
         annIsOffline(Shops.of("a"));
         database().sync().disconnect(server.address());
         SimulatedPeer relay = lab.peer(false);
@@ -752,7 +752,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void what_a_user_leaves_is_hidden_holds_nothing_back_and_arrives_at_her_next_login(boolean evicts) {
+    void a_former_users_work_is_hidden_blocks_nothing_and_arrives_at_her_next_login(boolean evicts) {
         annIsOffline(Shops.of("a"));
         long ofAnn = put("a/2", "of ann");
         if (evicts) {
@@ -817,7 +817,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void what_both_users_may_write_goes_out_under_the_next_login() {
+    void changes_that_both_users_may_write_are_sent_under_the_next_login() {
         annIsOffline(Shops.of("a"));
         long commit = put("a/1", "of ann");
 
@@ -893,7 +893,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void what_is_written_after_a_logout_belongs_to_the_next_user() {
+    void writes_after_a_logout_belong_to_the_next_user() {
         annIsOffline(Shops.of("a"));
         put("a/2", "of ann");
         database().setLogin(Login.NONE);

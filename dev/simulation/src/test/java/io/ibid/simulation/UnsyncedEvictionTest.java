@@ -124,7 +124,7 @@ class UnsyncedEvictionTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void what_the_remote_peer_has_is_not_retained(boolean isServer) {
+    void a_change_that_the_remote_peer_has_is_not_retained(boolean isServer) {
         offlineWithAnOpenOrder(isServer, ORDERS);
         goOnline();
         lab.write(device, t -> Lab.insert(t, "orders", "own", "status", "COMPLETE"));

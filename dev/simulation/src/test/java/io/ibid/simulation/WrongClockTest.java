@@ -27,7 +27,7 @@ class WrongClockTest extends DegradationFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void what_a_device_wrote_offline_with_its_date_ahead_arrives_after_the_correction(boolean restartsFirst) {
+    void offline_writes_of_a_device_with_its_date_ahead_arrive_after_the_correction(boolean restartsFirst) {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());
@@ -226,7 +226,7 @@ class WrongClockTest extends DegradationFixture {
 
     @Test
     @Tag("slow")
-    void what_a_server_wrote_with_its_date_ahead_reaches_the_device_after_the_correction() {
+    void writes_of_a_server_with_its_date_ahead_reach_the_device_after_the_correction() {
         connect();
         lab.start(lab.peer(false), List.of(server)); // acknowledges everything, and wants nothing
         lab.run(1_000);

@@ -78,7 +78,7 @@ class ArgumentsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void what_is_no_value_is_named_without_advice_that_nobody_can_follow() {
+    void an_unsupported_value_is_named_without_advice_that_cannot_be_followed() {
         assertThatThrownBy(() -> Peers.insert(ditto, "a", Map.of("_id", "1", "at", Instant.EPOCH)))
                 .hasMessageContaining("java.time.Instant")
                 .message()

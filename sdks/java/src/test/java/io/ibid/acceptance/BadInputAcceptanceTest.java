@@ -100,7 +100,7 @@ class BadInputAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void what_a_handler_throws_is_the_failure_of_its_stage() {
+    void the_exception_of_a_handler_fails_its_stage() {
         IllegalStateException own = new IllegalStateException("the handler's own");
         assertThatThrownBy(() -> Peers.await(ditto.getStore().execute("SELECT * FROM a", result -> {
                     throw own;

@@ -44,7 +44,7 @@ class KeptResultsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void an_item_that_the_application_has_closed_says_so() {
+    void an_item_that_the_application_has_closed_reports_that_it_is_closed() {
         DittoQueryResult result = ditto.store.execute("SELECT 1 AS one");
         DittoQueryResultItem item = result.getItems().getFirst();
         result.close();

@@ -49,7 +49,7 @@ class LoggerAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void the_export_is_gzip_of_json_lines_from_debug_on_and_tells_its_size() throws Exception {
+    void the_export_is_gzip_of_json_lines_from_debug_on_and_returns_its_size() throws Exception {
         DittoLog.d("app", "a \"debug\" line");
         DittoLog.v("app", "too little to keep");
         DittoLog.e("app", "an error");

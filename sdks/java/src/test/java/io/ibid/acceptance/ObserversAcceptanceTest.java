@@ -129,7 +129,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_listener_that_blocks_for_ever_delays_nobody_else() throws Exception {
+    void a_listener_that_blocks_for_ever_delays_no_other_listener() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         for (int i = 0; i < 20; i++) {
             ditto.store.registerObserver(ALL, result -> never.await());
@@ -187,7 +187,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void insert_delete_update_and_move_are_told_by_index() throws Exception {
+    void insert_delete_update_and_move_are_reported_by_index() throws Exception {
         List<DittoDiff> diffs = new CopyOnWriteArrayList<>();
         put("a", 1);
         put("b", 2);

@@ -82,7 +82,7 @@ class PresenceAcceptanceTest {
 
     @Test
     @Tag("slow")
-    void peers_tell_of_themselves_and_of_those_behind_them() throws Exception {
+    void peers_announce_themselves_and_the_peers_behind_them() throws Exception {
         Ditto bar = peers.open("bar");
         Peers.connect(kitchen, bar);
         till.setDeviceName("till-1");
@@ -125,7 +125,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
-    void who_is_connected_directly_is_seen_and_gone_after_stop() throws Exception {
+    void a_directly_connected_peer_is_seen_and_disappears_after_stop() throws Exception {
         till.sync.start();
         kitchen.sync.start();
         Wait.until(() -> remotes(kitchen).size() == 1 && remotes(till).size() == 1);
@@ -254,7 +254,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
-    void who_says_anything_but_a_greeting_is_not_asked_about_and_harms_nobody() throws Exception {
+    void a_connection_without_a_greeting_is_not_passed_to_the_handler_and_harms_no_peer() throws Exception {
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.ALLOW);
         till.sync.start();
         int port = till.getTransportConfig().getListen().getTcp().getPort();

@@ -159,7 +159,7 @@ class StartAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void nothing_moves_before_start_stop_pauses_and_the_next_start_goes_on() throws Exception {
+    void nothing_moves_before_start_stop_pauses_and_the_next_start_resumes() throws Exception {
         Ditto other = peers.open("b");
         Peers.connect(ditto, other);
         other.sync.registerSubscription("SELECT * FROM orders");

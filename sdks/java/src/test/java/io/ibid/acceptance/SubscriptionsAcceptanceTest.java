@@ -46,7 +46,7 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
-    void what_is_no_plain_selection_is_rejected() throws Exception {
+    void a_query_that_is_not_a_plain_selection_is_rejected() throws Exception {
         for (String query : List.of(
                 "SELECT color FROM cars",
                 "SELECT COUNT(*) FROM cars",
@@ -97,7 +97,7 @@ class SubscriptionsAcceptanceTest {
 
     @Test
     @Tag("slow")
-    void what_is_evicted_under_a_subscription_comes_back_and_after_its_end_stays_away() throws Exception {
+    void an_evicted_document_returns_under_a_subscription_and_stays_away_after_its_end() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         Peers.insert(sender, "cars", Map.of("_id", 1));
         Wait.until(() -> Peers.count(ditto, "cars") == 1);
@@ -129,7 +129,7 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
-    void concurrent_writes_of_one_field_are_siblings_until_somebody_writes_it_again() throws Exception {
+    void concurrent_writes_of_one_field_are_siblings_until_it_is_written_again() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
         sender.sync.registerSubscription("SELECT * FROM cars");
         Peers.insert(sender, "cars", Map.of("_id", 1, "color", "blue"));

@@ -51,7 +51,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void statements_that_nobody_waits_for_are_a_part_of_it_too() throws Exception {
+    void statements_that_are_not_awaited_are_a_part_of_it_too() throws Exception {
         for (int i = 0; i < 50; i++) {
             String id = String.valueOf(i);
             Peers.await(ditto.getStore().transaction(tx -> {
@@ -117,7 +117,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void what_throws_and_what_says_so_is_rolled_back() throws Exception {
+    void a_transaction_that_throws_or_requests_a_rollback_is_rolled_back() throws Exception {
         assertThatThrownBy(() -> Peers.await(ditto.getStore().transaction(tx -> {
                     Peers.await(tx.execute(insert("1")));
                     throw new IllegalStateException("changed my mind");
@@ -285,7 +285,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void the_transaction_tells_what_it_is() throws Exception {
+    void the_transaction_provides_its_info() throws Exception {
         Peers.await(ditto.getStore().transaction("stock", true, tx -> {
             assertThat(tx.getInfo().getHint()).isEqualTo("stock");
             assertThat(tx.getInfo().isReadOnly()).isTrue();

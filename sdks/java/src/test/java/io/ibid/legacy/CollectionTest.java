@@ -52,7 +52,7 @@ class CollectionTest {
     }
 
     @Test
-    void a_strategy_says_what_an_upsert_does_to_a_document_that_exists() {
+    void a_strategy_determines_how_an_upsert_treats_an_existing_document() {
         DittoDocumentId id = cars.upsert(Map.of("_id", 1, "color", "red", "owner", Map.of("name", "Bob")));
         assertThat(cars.upsert(Map.of("_id", 1, "color", "blue"), DittoWriteStrategy.InsertIfAbsent))
                 .isEqualTo(id);
@@ -261,7 +261,7 @@ class CollectionTest {
     }
 
     @Test
-    void what_is_selected_is_removed_or_evicted_also_a_part_of_it() {
+    void selected_documents_are_removed_or_evicted_also_with_a_limit() {
         for (int i = 0; i < 10; i++) {
             cars.upsert(Map.of("_id", i, "year", 2000 - i));
         }
@@ -303,7 +303,7 @@ class CollectionTest {
     }
 
     @Test
-    void a_write_transaction_writes_all_or_nothing_and_tells_what_it_wrote() {
+    void a_write_transaction_is_atomic_and_reports_its_writes() {
         cars.upsert(Map.of("_id", 1, "color", "red"));
         cars.upsert(Map.of("_id", 2, "color", "blue"));
         cars.upsert(Map.of("_id", 3, "color", "grey"));

@@ -72,7 +72,7 @@ class LiveQueryTest {
     }
 
     @Test
-    void an_update_tells_insertions_deletions_updates_and_moves() throws Exception {
+    void an_update_reports_insertions_deletions_updates_and_moves() throws Exception {
         for (int i = 1; i <= 4; i++) {
             cars.upsert(Map.of("_id", i, "rank", i, "color", "red"));
         }

@@ -208,7 +208,7 @@ class CborKindsTest {
 
     @Test
     @Tag("slow")
-    void what_a_class_does_not_know_is_left_out_and_what_does_not_fit_is_named() throws Exception {
+    void fields_that_a_class_lacks_are_ignored_and_a_mismatch_is_named() throws Exception {
         assertThat(DittoCborSerializable.fromJsonString("{\"_id\":\"1\",\"kw\":3}")
                         .as(Engine.class)
                         .kw())

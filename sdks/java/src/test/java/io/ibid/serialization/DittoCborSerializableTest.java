@@ -43,7 +43,7 @@ class DittoCborSerializableTest {
     }
 
     @Test
-    void a_missing_key_reads_as_null_and_contains_key_tells() {
+    void a_missing_key_reads_as_null_and_contains_key_distinguishes_it() {
         assertThat(CAR.get("absent")).isInstanceOf(DittoCborSerializable.NullValue.class);
         assertThat(CAR.containsKey("absent")).isFalse();
         assertThat(CAR.containsKey("owner")).isTrue();
@@ -145,7 +145,7 @@ class DittoCborSerializableTest {
 
     @Test
     @Tag("slow")
-    void what_is_no_value_is_refused_by_name() {
+    void an_unsupported_value_is_rejected_by_name() {
         assertThatThrownBy(() -> DittoCborSerializable.from(new Object()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("java.lang.Object");

@@ -52,7 +52,7 @@ class WireBenchmarksTest {
 
     @Test
     @Tag("long")
-    void what_a_remote_looks_through_is_timed_for_each_change() throws Exception {
+    void the_scan_of_a_remote_peer_is_timed_for_each_change() throws Exception {
         assertThat(value(new ScanBenchmark("wire/test", 1_000))).isPositive();
     }
 

@@ -248,7 +248,7 @@ class EditTest {
     }
 
     @Test
-    void a_later_statement_goes_on_with_the_event_on_a_copy() {
+    void a_later_statement_continues_with_the_event_on_a_copy() {
         insertMap(2);
         VersionVector before = document.vv();
         Document base = document.copy();

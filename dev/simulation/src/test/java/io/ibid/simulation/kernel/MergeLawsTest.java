@@ -138,7 +138,7 @@ class MergeLawsTest {
 
     @Test
     @Tag("slow")
-    void forgetting_removals_changes_nothing_that_anybody_sees() {
+    void purging_removals_changes_nothing_visible() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             History history = history(seed);
             Document a = history.replica(0).document;

@@ -115,7 +115,7 @@ class ConnectionFailureTest {
 
     @Test
     @Tag("slow")
-    void what_a_proxy_or_a_server_responds_is_named() throws Exception {
+    void the_response_of_a_proxy_or_a_server_is_named() throws Exception {
         String redirect = MockServer.response("308 Moved\r\nLocation: https://127.0.0.1:1/elsewhere", "");
         try (MockServer server = new MockServer(MockServer.afterLogin(MockServer.response("404 Not Found", "")))) {
             assertReportedOnce(dial(server.url(), null), "the WebSocket upgrade was refused with HTTP status 404");

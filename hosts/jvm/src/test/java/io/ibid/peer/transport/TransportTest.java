@@ -335,7 +335,7 @@ class TransportTest {
     }
 
     @Test
-    void a_failed_dial_says_why() throws Exception {
+    void a_failed_dial_reports_its_cause() throws Exception {
         Recorder dialling = new Recorder();
         String address = "127.0.0.1:" + FreePort.choose();
         transport.dial(address, dialling);

@@ -41,7 +41,7 @@ class CompletionsTest {
     }
 
     @Test
-    void parts_that_block_for_ever_hold_up_nobody_else() throws Exception {
+    void parts_that_block_for_ever_delay_no_other_part() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         CountDownLatch others = new CountDownLatch(100);
         for (int i = 0; i < 100; i++) {

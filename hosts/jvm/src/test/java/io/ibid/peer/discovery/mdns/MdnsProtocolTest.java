@@ -116,13 +116,13 @@ public final class MdnsProtocolTest {
     @Test
     @Tag("long")
     void fifty_peers_share_a_query_a_minute() throws IOException {
-        a_network_that_does_not_change_shares_a_query_a_minute_and_nobody_expires(50);
+        an_unchanged_network_shares_one_query_a_minute_and_no_peer_expires(50);
     }
 
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(ints = {1, 2, 10})
-    void a_network_that_does_not_change_shares_a_query_a_minute_and_nobody_expires(int size) throws IOException {
+    void an_unchanged_network_shares_one_query_a_minute_and_no_peer_expires(int size) throws IOException {
         start(size);
         run(200_000);
         int queried = 0;

@@ -151,7 +151,7 @@ class SharedKeyTest {
 
     @Test
     @Tag("slow")
-    void connections_that_say_nothing_keep_nobody_else_out() throws Exception {
+    void silent_connections_do_not_block_other_connections() throws Exception {
         End accepted = new End();
         End dialled = new End();
         Transport.Listener listener =
@@ -186,7 +186,7 @@ class SharedKeyTest {
 
     @Test
     @Tag("slow")
-    void what_is_no_key_is_refused_without_being_repeated() {
+    void an_invalid_key_is_rejected_without_being_quoted() {
         assertThatThrownBy(() -> SharedKey.parse("hunter2!"))
                 .isInstanceOf(IbidException.class)
                 .hasMessage("the shared key cannot be used: it is not base64");
