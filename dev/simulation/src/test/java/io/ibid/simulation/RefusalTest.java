@@ -3,8 +3,14 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -106,6 +112,45 @@ class RefusalTest extends SessionFixture {
         assertThat(Lab.knows(server, "cars", "secret")).isFalse();
         assertThat(refused(server, device, "permission")).isEqualTo(Value.of(1));
         assertThat(lastError(server, device)).contains("document secret in cars", "may not write");
+    }
+
+    /** The server sends no REFUSED for the failed unit, but stores its token when the disk recovers. */
+    @Test
+    void a_refusal_is_reported_although_its_unit_was_stored_only_after_the_session() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        server.guard(SimulatedAuthority.allBut(new DocumentKey("cars", DocumentId.of(Value.of("secret")))));
+        lab.start(server, List.of());
+        lab.start(device, List.of());
+        lab.write(device, t -> {
+            Lab.insert(t, "cars", "secret", "x", 1);
+            Lab.insert(t, "cars", "open", "x", 1);
+        });
+        Lab.process(server).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Cut && Lab.head(server) == 0) {
+                    server.disk().inject(PowerCutStorage.Fault.SYNC_ERROR);
+                }
+                return message;
+            }
+        });
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.connect(server.address());
+        lab.run(500);
+        sync.disconnect(server.address());
+        lab.run(100);
+        server.disk().repair();
+        lab.run(10_000);
+        assertThat(Lab.knows(server, "cars", "open")).isTrue();
+        assertThat(lab.labels()).doesNotContain("REFUSED");
+
+        sync.connect(server.address());
+        lab.run(5_000);
+
+        assertThat(sync.peers().setAside().outgoing(server.peerKey()).documents())
+                .hasSize(1);
+        assertThat(sync.peers().all()).map(PeerProgress::syncedUpTo).containsExactly(0L);
     }
 
     private void meetWithClockAhead(long ms) {

@@ -107,16 +107,14 @@ public final class PeerProgress {
     private long receivedBytes;
 
     /** Creates the progress of a peer without a stored row. */
-    PeerProgress(PeerRegistry registry, PeerKey key, StoreId storeId, Published now) {
+    PeerProgress(PeerRegistry registry, PeerKey key, StoreId storeId) {
         this.registry = registry;
         this.key = key;
         this.storeId = storeId;
-        // The number is stored with the resume token, so it survives a crash that loses the row.
-        this.lastReport = Acknowledgement.lastRefusalReport(now.image(), key.bytes());
     }
 
     static PeerProgress load(PeerRegistry registry, Acknowledgement row, Published opened) {
-        PeerProgress progress = new PeerProgress(registry, PeerKey.of(row.peerKey()), row.storeId(), opened);
+        PeerProgress progress = new PeerProgress(registry, PeerKey.of(row.peerKey()), row.storeId());
         progress.isServer = row.isServer();
         progress.acknowledged = row.commit();
         progress.setAside = SetAside.load(row, opened);

@@ -104,7 +104,7 @@ public final class PeerRegistry {
     /** Adds or updates a peer whose session was admitted. */
     public void register(RemotePeer remote) {
         PeerProgress known = byHash.get(remote.peerKey());
-        PeerProgress peer = known == null ? add(newProgress(remote)) : known;
+        PeerProgress peer = known == null ? add(new PeerProgress(this, remote.peerKey(), remote.storeId())) : known;
         countStore(peer.storeId(), -1);
         countStore(remote.storeId(), 1);
         peer.onHello(remote);
@@ -130,12 +130,6 @@ public final class PeerRegistry {
         PeerProgress known = byHash.get(remote.peerKey());
         int own = known != null && known.storeId().equals(remote.storeId()) ? 1 : 0;
         return peersByStore.getOrDefault(remote.storeId(), 0) > own;
-    }
-
-    private PeerProgress newProgress(RemotePeer remote) {
-        try (Published now = published.get()) {
-            return new PeerProgress(this, remote.peerKey(), remote.storeId(), now);
-        }
     }
 
     public @Nullable PeerProgress find(PeerKey peer) {

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -58,6 +59,12 @@ final class IncomingSetAside {
     void start() {
         if (remoteReports()) {
             setList(SetAsideList.EMPTY);
+            try (Published now = context.published()) {
+                // A unit whose write was unconfirmed may have been stored after all, and its report was never sent.
+                long stored = Acknowledgement.lastRefusalReport(
+                        now.image(), context.remote().peerKey().bytes());
+                progress.setLastReport(Math.max(progress.lastReport(), stored));
+            }
             if (progress.lastReport() != 0) {
                 context.session().send(new Message.Refused(progress.lastReport(), false, List.of()));
             }

@@ -6,7 +6,6 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.image.SidePut;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
@@ -222,9 +221,7 @@ final class UnitApplier {
                 return Change.NOTHING;
             }
             Proposal outcome = staged.decide(head);
-            return mustSaveToken && outcome.equals(Change.NOTHING)
-                    ? head.beside(List.of(SidePut.token(context.sender(), token.encode())))
-                    : outcome;
+            return mustSaveToken && outcome.equals(Change.NOTHING) ? head.beside(staged.sidePuts()) : outcome;
         };
         writer.submit(staged, decision, decided -> {
             unit.transitionTo(phaseAfter(decided));
