@@ -33,7 +33,7 @@ const endings = new Map<Promise<void>, string>();
 export class Ditto {
   static readonly VERSION: string = VERSION;
 
-  /** What a relative `persistenceDirectory` is resolved against: in Node, the working directory. */
+  /** The directory against which a relative `persistenceDirectory` is resolved. In Node it is the working directory. */
   static get DEFAULT_ROOT_DIRECTORY(): string {
     return platform.resolve('.');
   }
@@ -154,7 +154,7 @@ export class Ditto {
     return this.sync.isActive;
   }
 
-  /** Has nothing to do, because Ibid never syncs with Ditto 3. */
+  /** Does nothing, because Ibid never syncs with Ditto 3. */
   async disableSyncWithV3(): Promise<void> {}
 
   /** Only logs that it has no effect. */

@@ -92,7 +92,7 @@ export const names = {
   pageChannel: (worker: string) => `ibid/page/${worker}`,
 };
 
-/** What an item counts for in batches and acknowledgements. */
+/** Returns the size with which an item counts in batches and acknowledgements. */
 export function sizeOf(item: Answer | Command): number {
   return ENVELOPE_BYTES + ('body' in item ? item.body.length : 0) + ('args' in item ? item.args.length : 0);
 }

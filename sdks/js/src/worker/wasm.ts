@@ -14,7 +14,7 @@ export interface DatabaseName {
   directory: string;
 }
 
-/** What the engine is opened with. It gets these as a CBOR struct. */
+/** The options with which the engine is opened. It receives them as a CBOR struct. */
 export interface OpenOptions extends DatabaseName {
   callsVersion: number;
   connect: DittoConfigConnect;

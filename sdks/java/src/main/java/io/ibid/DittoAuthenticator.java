@@ -159,7 +159,7 @@ public final class DittoAuthenticator {
      *     providers, and {@link DittoAuthenticationProvider#development} stands for {@code ibid serve --dev-token}
      * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage:
      *     {@link LoginResult#exception} then holds {@code authentication/failed-to-authenticate}. It holds
-     *     {@code store/backend} if the storage cannot hide what this login may not see, as on a full disk. Nobody is
+     *     {@code store/backend} if the storage cannot hide what this login may not see, as on a full disk. No user is
      *     authenticated then, and the login takes effect when the storage recovers
      */
     public CompletionStage<LoginResult> login(String token, DittoAuthenticationProvider provider) {
