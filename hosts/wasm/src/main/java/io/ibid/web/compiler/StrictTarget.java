@@ -28,7 +28,7 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
         setObfuscated(!keepsNames);
         contributeToCodeGen((context, registry) -> module = context.module());
         contributeToCodeGen((context, registry) ->
-                context.initializerRegistry().register(start -> StartFunction.split(context.module(), start)));
+                context.initializerRegistry().register(start -> { LambdaTypeTests.remove(context.module(), start); StartFunction.split(context.module(), start); }));
     }
 
     @Override
