@@ -31,7 +31,7 @@ export interface QueryExecuting {
   ): Promise<QueryResult<T>>;
 }
 
-/** A statement that certainly needs no receipt. */
+/** A statement that certainly needs no stored reply. */
 const SELECT = /^\s*select\b/i;
 
 /** A transaction that is still open this long after `close` is rolled back. */

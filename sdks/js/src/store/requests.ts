@@ -3,10 +3,10 @@ import { messageOf } from '../errors.ts';
 import { Logger } from '../logger.ts';
 import type { Part } from './result.ts';
 
-/** Each write removes the receipts before it. Removing the last ones costs an fsync, so it happens at most this often. */
+/** Each write removes the stored replies before it. Removing the last ones costs an fsync, so it happens at most this often. */
 const SETTLE_DELAY_MS = 1000;
 
-/** @internal Numbers the requests that may write, so that the engine can recognize a retry, and tells it which receipts it may drop. */
+/** @internal Numbers the requests that may write, so that the engine can recognize a retry, and tells it which stored replies it may drop. */
 export class WriteRequests {
   readonly #connection: Connection;
   readonly #unanswered = new Set<number>();
@@ -52,6 +52,6 @@ export class WriteRequests {
     this.#timer = undefined;
     this.#connection
       .request('store.settle', { settled: this.#settled })
-      .catch((thrown) => Logger.debug(`Removing receipts failed, and they will expire: ${messageOf(thrown)}`));
+      .catch((thrown) => Logger.debug(`Removing stored replies failed, and they will expire: ${messageOf(thrown)}`));
   }
 }

@@ -115,7 +115,7 @@ export interface Part {
   rows: Uint8Array;
 }
 
-/** @internal The last message of a result. It has only the commit if it comes from the receipt of a large result. */
+/** @internal The last message of a result. It has only the commit if it comes from the stored reply of a large result. */
 export type Reply = (Part & { ids?: Uint8Array; commit?: number }) | { commit: number };
 
 /** @internal Collects the parts of a result. */

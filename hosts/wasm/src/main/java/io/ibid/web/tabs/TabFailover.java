@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Commits each write of a page together with its {@linkplain Receipts receipt}, from which the next leader answers a
+ * Commits each write of a page together with its {@linkplain StoredReplies stored reply}, from which the next leader answers a
  * retry. It also shares the settings between leaders, and detects pages that hang.
  */
 public final class TabFailover implements Failover {
@@ -42,9 +42,9 @@ public final class TabFailover implements Failover {
     private final PagePings pings = new PagePings();
 
     /** Null until the first write, so that the first read of a page does not wait for them. */
-    private @Nullable Receipts receipts;
+    private @Nullable StoredReplies replies;
 
-    /** The state on which the lock holder has decided a change with receipts; null if it has not. */
+    /** The state on which the lock holder has decided a change with stored replies; null if it has not. */
     private @Nullable Published decidedOn;
 
     public TabFailover(Engine engine, LoginStore logoutStore) {
@@ -68,34 +68,34 @@ public final class TabFailover implements Failover {
         }
     }
 
-    private Receipts receipts() {
-        if (receipts == null) {
-            receipts = new Receipts(database.localState().list(Receipts.NAMESPACE));
+    private StoredReplies replies() {
+        if (replies == null) {
+            replies = new StoredReplies(database.localState().list(StoredReplies.NAMESPACE));
         }
-        return receipts;
+        return replies;
     }
 
-    /** Removes the receipts of a page that has its replies, and no further write that would remove them. */
+    /** Removes the stored replies of a page that has its replies, and no further write that would remove them. */
     private void settle(Call call) {
         dropSettled(call);
-        saveReceipts();
+        saveReplies();
         call.reply(Value.NULL);
     }
 
     private void dropSettled(Call call) {
         if (call.arguments().get("settled") instanceof Value.Int below) {
-            receipts().settle(call.client(), below.value());
+            replies().settle(call.client(), below.value());
         }
     }
 
     @Override
     public Value.@Nullable Struct earlierReply(Call call) {
-        return receipts().find(call);
+        return replies().find(call);
     }
 
     @Override
     public Change withReply(Call call, Value.Struct reply, Head head, Change change) {
-        receipts().put(call, reply);
+        replies().put(call, reply);
         if (!(change instanceof Change.Local local)) {
             return change;
         }
@@ -106,30 +106,30 @@ public final class TabFailover implements Failover {
 
     private List<SidePut> unsavedPuts(Head head) {
         decidedOn = head.newest();
-        return receipts().unsavedPuts();
+        return replies().unsavedPuts();
     }
 
-    /** Finds out whether the receipts were written. The write path may still reject a change after its decision. */
+    /** Finds out whether the stored replies were written. The write path may still reject a change after its decision. */
     @Override
     @SuppressWarnings("ReferenceEquality") // every written change gives the head a new state
     public void onWritePerformed() {
         if (decidedOn != null && decidedOn != database.store().head().newest()) {
-            receipts().onSaved();
+            replies().onSaved();
         }
         decidedOn = null;
     }
 
     @Override
     public void onWriteFailed(Call call, Throwable cause, boolean hasRun) {
-        if (hasRun || receipts().find(call) == null) {
-            receipts().put(call, Replies.of(cause));
+        if (hasRun || replies().find(call) == null) {
+            replies().put(call, Replies.of(cause));
         }
     }
 
-    /** The receipt has a copy of the settings, because the retry may reach a leader to which no page has brought them. */
+    /** The stored reply has a copy of the settings, because the retry may reach a leader to which no page has brought them. */
     @Override
     public Value.Struct configure(Call call, Settings ofEngine, Function<Settings, Value.Struct> statement) {
-        Value.Struct earlier = call.flag("isRetry") ? receipts().find(call) : null;
+        Value.Struct earlier = call.flag("isRetry") ? replies().find(call) : null;
         if (earlier != null && earlier.get("settings") instanceof Value.Binary copy) {
             settings.merge(copy);
             return earlier;
@@ -144,17 +144,17 @@ public final class TabFailover implements Failover {
         return reply;
     }
 
-    /** A receipt with a commit only records the intent of a statement, which may not have finished. */
+    /** A stored reply with a commit only records the intent of a statement, which may not have finished. */
     @Override
     public Value.@Nullable Struct earlierIndexReply(Call call) {
-        Value.Struct earlier = receipts().find(call);
+        Value.Struct earlier = replies().find(call);
         return earlier != null && earlier.indexOf("commit") < 0 ? earlier : null;
     }
 
     @Override
     public void performIndexStep(
             Call call, IndexChanges.Step step, Indexing indexing, Consumer<@Nullable Throwable> done) {
-        if (step.isLenient() || receipts().find(call) != null) {
+        if (step.isLenient() || replies().find(call) != null) {
             step.lenient().perform(indexing, done);
             return;
         }
@@ -171,7 +171,7 @@ public final class TabFailover implements Failover {
     private void recordIntent(Call call, IndexChanges.Step step, Head head) {
         boolean exists = head.indexes().find(step.collection(), step.name()) != null;
         if (exists == (step.shape() == null)) {
-            receipts().put(call, Value.Struct.EMPTY.with("commit", Value.of(head.commitId())));
+            replies().put(call, Value.Struct.EMPTY.with("commit", Value.of(head.commitId())));
         }
     }
 
@@ -182,19 +182,19 @@ public final class TabFailover implements Failover {
 
     /** Keeps the reply to a call that has had its effect outside a commit. */
     private void keep(Call call, Value.Struct reply) {
-        receipts().put(call, reply);
-        saveReceipts();
+        replies().put(call, reply);
+        saveReplies();
     }
 
-    private void saveReceipts() {
+    private void saveReplies() {
         save(head -> {}, failure -> {
             if (failure != null) {
-                LOG.debug("Saving receipts failed, and the next write retries: {}", failure.getMessage());
+                LOG.debug("Saving stored replies failed, and the next write retries: {}", failure.getMessage());
             }
         });
     }
 
-    /** Lets {@code update} change the receipts under the write lock, and stores them without a commit. */
+    /** Lets {@code update} change the stored replies under the write lock, and stores them without a commit. */
     private void save(Consumer<Head> update, Consumer<@Nullable Throwable> done) {
         Decision decision = head -> {
             update.accept(head);
@@ -218,7 +218,7 @@ public final class TabFailover implements Failover {
 
     @Override
     public void onDisconnect(Predicate<String> hasQueuedCalls) {
-        receipts().trim(hasQueuedCalls);
+        replies().trim(hasQueuedCalls);
     }
 
     @Override

@@ -17,12 +17,12 @@ class LocalStateFixtureTest {
     private static final Value.Struct OPTIONS = (Value.Struct) Json.parse("""
             {"databaseID": "shop", "connect": {"mode": "server", "url": "http://localhost"}}""");
 
-    /** The fixture has this write and its receipt. Running it again would fail with a conflict of ids. */
+    /** The fixture has this write and its stored reply. Running it again would fail with a conflict of ids. */
     private static final Value.Struct INSERT = (Value.Struct) Json.parse("""
             {"query": "INSERT INTO notes DOCUMENTS ({'_id': 1})", "sequence": 1, "settled": 1}""");
 
     @Test
-    void theMetadataTheLogoutAndAReceiptAreRead() throws IOException {
+    void theMetadataTheLogoutAndAStoredReplyAreRead() throws IOException {
         ModelFiles files = new ModelFiles();
         for (String name : List.of(HostFiles.PAGES, HostFiles.CATALOG_A, HostFiles.CATALOG_B)) {
             try (InputStream in =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class ReceiptsTest {
+class StoredRepliesTest {
     private static final String INCREMENT = "UPDATE c SET n = n + 1";
     private static final String INSERT = "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 0})";
     private static final String READ = "SELECT n FROM c WHERE _id = 1";
@@ -32,7 +32,7 @@ class ReceiptsTest {
                 .engine
                 .database()
                 .localState()
-                .list(Receipts.NAMESPACE)
+                .list(StoredReplies.NAMESPACE)
                 .keySet();
     }
 
@@ -106,7 +106,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void settled_receipts_are_removed_by_the_next_write_or_on_request() {
+    void settled_stored_replies_are_removed_by_the_next_write_or_on_request() {
         tabs.execute(INSERT).reply();
         tabs.send("a", "store.execute", Tabs.query(INCREMENT).with("settled", Value.of(2)))
                 .reply();
@@ -118,7 +118,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void a_bulk_write_stores_its_receipt_and_removes_the_settled_one() {
+    void a_bulk_write_stores_its_stored_reply_and_removes_the_settled_one() {
         tabs.execute(INSERT).reply();
         Value document = Value.Struct.EMPTY.with("text", Value.of("x".repeat(100_000)));
         Value.Struct arguments = Value.Struct.EMPTY.with("all", new Value.Array(Collections.nCopies(120, document)));
@@ -139,8 +139,8 @@ class ReceiptsTest {
     void only_the_commit_of_a_large_reply_is_kept() {
         tabs.execute(INSERT).reply();
         String padded = INCREMENT + " RETURNING '%s' AS padding";
-        Sent small = tabs.execute(padded.formatted("x".repeat(Receipts.REPLY_BYTES_MAX - 100)));
-        Sent large = tabs.execute(padded.formatted("x".repeat(Receipts.REPLY_BYTES_MAX)));
+        Sent small = tabs.execute(padded.formatted("x".repeat(StoredReplies.REPLY_BYTES_MAX - 100)));
+        Sent large = tabs.execute(padded.formatted("x".repeat(StoredReplies.REPLY_BYTES_MAX)));
         assertThat(Tabs.rows(large.reply())).hasSize(1);
         tabs.cutPower(1);
         assertThat(tabs.resend(small).reply()).isEqualTo(small.reply());
@@ -151,7 +151,7 @@ class ReceiptsTest {
 
     /** The fixture has a line for each stored entry: its name, and its CBOR in hex. */
     @Test
-    void the_stored_receipts_of_format_1_answer_their_retries() throws IOException {
+    void the_stored_replies_of_format_1_answer_their_retries() throws IOException {
         List<SidePut> puts = Files.readAllLines(Path.of("src/test/resources/receipts-1.txt")).stream()
                 .map(line -> line.split(" "))
                 .map(entry -> LocalStateTable.put(
@@ -196,7 +196,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void a_write_whose_receipt_has_expired_is_not_run_again_and_other_writes_run() {
+    void a_write_whose_stored_reply_has_expired_is_not_run_again_and_other_writes_run() {
         tabs.execute(INSERT).reply();
         List<Sent> calls = writeAndDie(1100, INCREMENT + " RETURNING '" + "x".repeat(1000) + "' AS padding");
         Value.Struct afterClockWasSetBack = Tabs.query(INCREMENT).with("sentAt", Value.of(-1));
@@ -213,7 +213,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void the_latest_clients_keep_receipts_of_any_size() {
+    void the_latest_clients_keep_stored_replies_of_any_size() {
         tabs.execute(INSERT).reply();
         String large = INCREMENT + " RETURNING '" + "x".repeat(200_000) + "' AS padding";
         List<Sent> calls = List.of(tabs.execute(large), tabs.execute(large), tabs.execute(large));
@@ -225,7 +225,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void a_queued_copy_does_not_run_after_its_receipt_was_settled() {
+    void a_queued_copy_does_not_run_after_its_stored_reply_was_settled() {
         tabs.execute(INSERT).reply();
         tabs.send("b", "transaction.begin", Value.Struct.EMPTY).reply();
         Sent write = tabs.execute(INCREMENT);
@@ -259,7 +259,7 @@ class ReceiptsTest {
     }
 
     @Test
-    void a_write_that_a_full_disk_rejects_leaves_no_receipt_of_success() {
+    void a_write_that_a_full_disk_rejects_leaves_no_stored_reply_of_success() {
         tabs.execute(INSERT).reply();
         tabs.files.quotaBytes = tabs.files.usedBytes();
         String text = "x".repeat(200_000);

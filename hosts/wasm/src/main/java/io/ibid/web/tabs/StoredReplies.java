@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replies to writes that their clients may not have received. A client sends an unanswered request again to the
- * next leader, and its receipt keeps it from running twice.
+ * next leader, and its stored reply keeps it from running twice.
  *
  * <p>A client numbers its requests ({@code sequence}), and reports below which number it has all replies
- * ({@code settled}). A receipt is stored in the batch of its write. A write that fails or changes nothing has no batch,
- * and may run again until its client commits another. So its receipt is stored with that one.
+ * ({@code settled}). A reply is stored in the batch of its write. A write that fails or changes nothing has no batch,
+ * and may run again until its client commits another. So its reply is stored with that one.
  *
- * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old receipts expire, and leave a
- * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a receipt runs only if it is beyond the
+ * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old stored replies expire, and leave a
+ * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a stored reply runs only if it is beyond the
  * horizon. All copies of a request have the same {@code sentAt}, so this is safe with any clock.
  */
-final class Receipts {
+final class StoredReplies {
     static final String NAMESPACE = "web.receipts";
     private static final String HORIZON = "horizon";
 
-    /** The number of most recent writers whose receipts never expire. */
+    /** The number of most recent writers whose stored replies never expire. */
     private static final int LATEST_CLIENTS = 64;
 
-    /** The space for the receipts of all other clients. */
+    /** The space for the stored replies of all other clients. */
     private static final int OLDER_BYTES_MAX = 512 << 10;
 
     /** About the size of an entry without its reply. */
@@ -71,12 +71,12 @@ final class Receipts {
     }
 
     /** Stored as {@code [sentAt, reply]}. A bare reply counts as the oldest. */
-    private record Receipt(long sentAt, Value.Struct reply) {
-        static Receipt decode(Value stored) {
+    private record Entry(long sentAt, Value.Struct reply) {
+        static Entry decode(Value stored) {
             return stored instanceof Value.Array pair
-                    ? new Receipt(((Value.Int) pair.elements().get(0)).value(), (Value.Struct)
+                    ? new Entry(((Value.Int) pair.elements().get(0)).value(), (Value.Struct)
                             pair.elements().get(1))
-                    : new Receipt(0, (Value.Struct) stored);
+                    : new Entry(0, (Value.Struct) stored);
         }
 
         Value encode() {
@@ -84,7 +84,7 @@ final class Receipts {
         }
     }
 
-    private final Map<String, TreeMap<Long, Receipt>> clients = new HashMap<>();
+    private final Map<String, TreeMap<Long, Entry>> clients = new HashMap<>();
 
     /** A copy of a settled request may still be queued from an earlier session of its client, and must not run. */
     private final Map<String, Long> settledBelow = new HashMap<>();
@@ -98,13 +98,13 @@ final class Receipts {
     private Map<String, @Nullable Value> unsaved = new HashMap<>();
 
     /** @param table the stored entries of {@link #NAMESPACE} */
-    Receipts(Map<String, Value> table) {
+    StoredReplies(Map<String, Value> table) {
         stored = new HashSet<>(table.keySet());
         table.forEach((name, value) -> {
             if (name.equals(HORIZON)) {
                 horizon = ((Value.Int) value).value();
             } else {
-                add(Key.parse(name), Receipt.decode(value));
+                add(Key.parse(name), Entry.decode(value));
             }
         });
         expire();
@@ -117,32 +117,32 @@ final class Receipts {
     /** Returns the reply to a request of which an earlier copy has run or may have run. Returns null if none has. */
     Value.@Nullable Struct find(Call request) {
         Key key = Key.of(request);
-        TreeMap<Long, Receipt> receipts = clients.get(key.client());
-        Receipt receipt = receipts == null ? null : receipts.get(key.sequence());
-        if (receipt != null) {
-            return receipt.reply();
+        TreeMap<Long, Entry> replies = clients.get(key.client());
+        Entry entry = replies == null ? null : replies.get(key.sequence());
+        if (entry != null) {
+            return entry.reply();
         }
         boolean isSettled = key.sequence() < settledBelow.getOrDefault(key.client(), 0L);
         boolean mayHaveExpired = request.flag("isRetry") && sentAt(request) <= horizon;
         return isSettled || mayHaveExpired ? UNKNOWN_OUTCOME : null;
     }
 
-    /** Adds or replaces a receipt, which is among the {@link #unsavedPuts} from now on. */
+    /** Adds or replaces a stored reply, which is among the {@link #unsavedPuts} from now on. */
     void put(Call request, Value.Struct reply) {
         Value.Struct kept = Cbor.length(reply) <= REPLY_BYTES_MAX || reply.indexOf("rows") < 0
                 ? reply
                 : Value.Struct.EMPTY.with("commit", Value.of(Replies.commitOf(reply)));
         Key key = Key.of(request);
-        Receipt receipt = new Receipt(sentAt(request), kept);
-        add(key, receipt);
-        unsaved.put(key.name(), receipt.encode());
+        Entry entry = new Entry(sentAt(request), kept);
+        add(key, entry);
+        unsaved.put(key.name(), entry.encode());
     }
 
-    private void add(Key key, Receipt receipt) {
-        clients.computeIfAbsent(key.client(), client -> new TreeMap<>()).put(key.sequence(), receipt);
+    private void add(Key key, Entry entry) {
+        clients.computeIfAbsent(key.client(), client -> new TreeMap<>()).put(key.sequence(), entry);
     }
 
-    /** Removes the receipts below a sequence number, because the client has those replies. */
+    /** Removes the stored replies below a sequence number, because the client has those replies. */
     void settle(String client, long below) {
         settledBelow.merge(client, below, Math::max);
         remove(client, below);
@@ -155,12 +155,12 @@ final class Receipts {
     }
 
     private record Usage(String client, long lastSentAt, long bytes) {
-        static Usage of(String client, Iterable<Receipt> receipts) {
+        static Usage of(String client, Iterable<Entry> replies) {
             long lastSentAt = Long.MIN_VALUE;
             long bytes = 0;
-            for (Receipt receipt : receipts) {
-                lastSentAt = Math.max(lastSentAt, receipt.sentAt());
-                bytes += ENTRY_BYTES + Cbor.length(receipt.reply());
+            for (Entry entry : replies) {
+                lastSentAt = Math.max(lastSentAt, entry.sentAt());
+                bytes += ENTRY_BYTES + Cbor.length(entry.reply());
             }
             return new Usage(client, lastSentAt, bytes);
         }
@@ -171,7 +171,7 @@ final class Receipts {
             return;
         }
         List<Usage> latestFirst = new ArrayList<>();
-        clients.forEach((client, receipts) -> latestFirst.add(Usage.of(client, receipts.values())));
+        clients.forEach((client, replies) -> latestFirst.add(Usage.of(client, replies.values())));
         latestFirst.sort(Comparator.comparingLong(Usage::lastSentAt).reversed());
         long freeBytes = OLDER_BYTES_MAX;
         for (Usage older : latestFirst.subList(LATEST_CLIENTS, latestFirst.size())) {
@@ -186,13 +186,13 @@ final class Receipts {
     }
 
     private void remove(String client, long below) {
-        TreeMap<Long, Receipt> receipts = clients.get(client);
-        if (receipts == null) {
+        TreeMap<Long, Entry> replies = clients.get(client);
+        if (replies == null) {
             return;
         }
-        while (!receipts.isEmpty() && receipts.firstKey() < below) {
-            Key key = new Key(client, receipts.firstKey());
-            receipts.remove(key.sequence());
+        while (!replies.isEmpty() && replies.firstKey() < below) {
+            Key key = new Key(client, replies.firstKey());
+            replies.remove(key.sequence());
             String name = key.name();
             if (stored.contains(name)) {
                 unsaved.put(name, null);
@@ -200,7 +200,7 @@ final class Receipts {
                 unsaved.remove(name);
             }
         }
-        if (receipts.isEmpty()) {
+        if (replies.isEmpty()) {
             clients.remove(client);
         }
     }
