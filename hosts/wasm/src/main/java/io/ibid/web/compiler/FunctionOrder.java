@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -29,14 +29,15 @@ final class FunctionOrder {
     private static final int CUSTOM_SECTION = 0;
 
     /** Matches the part of a name that marks a generated function, a constructor, or a method of a record or a lambda. */
-    private static final Pattern KIND = Pattern.compile(".*(@[a-zA-Z]+|<init>|<clinit>|::equals|::hashCode|::toString).*|.*(\\$lambda\\$).*");
+    private static final Pattern KIND =
+            Pattern.compile(".*(@[a-zA-Z]+|<init>|<clinit>|::equals|::hashCode|::toString).*|.*(\\$lambda\\$).*");
 
     private FunctionOrder() {}
 
     /** @param written the module as TeaVM has written it */
     static byte[] rewrite(WasmModule module, byte[] written, boolean keepsNames) {
-        Map<WasmFunction, Integer> ranks = new IdentityHashMap<>();
-        Map<WasmFunction, String> kinds = new IdentityHashMap<>();
+        Map<WasmFunction, Integer> ranks = new HashMap<>();
+        Map<WasmFunction, String> kinds = new HashMap<>();
         for (WasmFunction function : module.functions) {
             ranks.put(function, function.getImportName() != null ? -1 : Math.min(ranks.size(), SHORT_INDEXES));
             kinds.put(function, kindOf(function.getName()));
@@ -46,7 +47,15 @@ final class FunctionOrder {
                 .thenComparingInt(function -> module.types.indexOf(function.getType()))
                 .thenComparing(WasmFunction::getName));
         WasmBinaryWriter out = new WasmBinaryWriter();
-        new WasmBinaryRenderer(out, WasmBinaryVersion.V_0x1, !keepsNames, null, null, null, null, WasmBinaryStatsCollector.EMPTY)
+        new WasmBinaryRenderer(
+                        out,
+                        WasmBinaryVersion.V_0x1,
+                        !keepsNames,
+                        null,
+                        null,
+                        null,
+                        null,
+                        WasmBinaryStatsCollector.EMPTY)
                 .render(module, () -> loaderSections(written));
         return out.getData();
     }
