@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A chat without a server. Everybody keeps the messages and passes them on, so two people who are not connected hear each other as long as
- * somebody stands between them, and who was away reads later what was said.
+ * A chat without a server. Every peer stores the messages and relays them. So two users who are not connected directly
+ * can chat through a third, and a user who was offline receives the missed messages later.
  */
 public final class Chat {
     private static final String USAGE =
             "Usage: NAME [--shared-key FILE] [--listen PORT] [--connect PORT] ... [--data FOLDER]";
 
-    /** What has been printed; the list of messages only grows, and messages may arrive late. */
+    /** The messages that have been printed. The list of messages only grows, and messages may arrive late. */
     private final Set<Object> printed = new HashSet<>();
 
     public static void main(String[] args) throws Exception {
@@ -30,7 +30,7 @@ public final class Chat {
             System.exit(2);
         }
         String name = args[0];
-        // With a shared key, everybody on the local network finds the others.
+        // With a shared key, the peers find each other on the local network.
         String keyFile = option(args, "--shared-key", "");
         try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("chat")
                 .smallPeersOnlyConnect(keyFile.isEmpty() ? null : Files.readString(Path.of(keyFile)))
@@ -65,7 +65,7 @@ public final class Chat {
     }
 
     private void run(Ditto ditto, String name) throws Exception {
-        // Who wants all messages also relays all messages.
+        // A peer that subscribes to all messages also relays all messages.
         ditto.sync.registerSubscription("SELECT * FROM messages");
         ditto.sync.start();
         ditto.store.registerObserver("SELECT * FROM messages ORDER BY at, _id", this::print);
@@ -101,7 +101,7 @@ public final class Chat {
 
     private int neighbours;
 
-    /** Called now and then, also when nothing has changed. */
+    /** Is called periodically, even if nothing has changed. */
     private void countNeighbours(DittoQueryResult result) {
         int now = result.getItems().size();
         if (now != neighbours) {

@@ -20,8 +20,9 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /**
- * A to-do list that several terminals share. Each keeps all of it, works alone as well, and shows what the others do as soon as it
- * arrives. What is removed is only marked: a task that somebody else ticks off at the same time stays removed.
+ * A to-do list that several terminals share. Each terminal stores the whole list, works offline too, and shows the
+ * others' changes as soon as they arrive. A removed task is only marked, so it stays removed if another user ticks it
+ * off at the same time.
  */
 public final class Tasks {
     private static final String HELP = "add TEXT · done N · undo N · remove N · list · quit";
@@ -116,7 +117,7 @@ public final class Tasks {
         }
     }
 
-    /** The list has changed, by us or by somebody else. */
+    /** Shows the list after a local or a remote change. */
     private void show(DittoQueryResult result) {
         List<Task> tasks = new ArrayList<>();
         for (var item : result.getItems()) {

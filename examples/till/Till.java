@@ -9,16 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * A point of sale: tills take orders and money, the kitchen cooks. Three collections, three rules of what leaves the device:
+ * A point of sale: tills take orders and payments, and the kitchen cooks. Each of the three collections has its own
+ * sync scope:
  *
  * <ul>
- *   <li>{@code orders} go to small peers only, never to a server: they are worth nothing tomorrow;
- *   <li>{@code sales} go to a server only, when there is one: no other till needs them;
- *   <li>{@code drawer}, what is in the cash drawer, never leaves the till.
+ *   <li>{@code orders} go to small peers only, never to a server, because they are not needed after the day;
+ *   <li>{@code sales} go to a server only, when there is one, because no other till needs them;
+ *   <li>{@code drawer}, the content of the cash drawer, never leaves the till.
  * </ul>
  *
- * <p>Everybody wants only the orders of the present day. Closing the day replaces the subscription and evicts the old ones, in this
- * order: what is still subscribed to would come back.
+ * <p>Every device subscribes only to the current day's orders. Closing the day first replaces the subscription and then
+ * evicts the old orders, because evicted documents that are still subscribed to would come back.
  */
 public final class Till {
     private static final String SCOPES = "ALTER SYSTEM SET USER_COLLECTION_SYNC_SCOPES ="
@@ -117,7 +118,7 @@ public final class Till {
         return Map.of("day", day, "number", Long.parseLong(number));
     }
 
-    /** Takes the money: three documents in three collections, each with its own audience. */
+    /** Takes the payment, and writes three documents into three collections, each with its own sync scope. */
     private void serve(String number, String price) {
         update(number, "served");
         Map<String, Object> sale = Map.of("_id", id(number), "amount", Long.parseLong(price));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class CopyManual {
     private static final Pattern LINK = Pattern.compile("\\[([^]\\[]+)]\\((?![a-z]+:)([^)#\\s]+)[^)\\s]*\\)");
 
-    /** The tests of the examples, and what builds have left. */
+    /** The tests of the examples, and build output. */
     private static final Pattern LEFT_OUT = Pattern.compile(
             "examples/(pom\\.xml|src|android-tests|web/(node_modules|dist|package-lock\\.json)|android/(local\\.properties|app/src/main/assets))|.*/(target|build|\\..*)");
 

@@ -30,8 +30,8 @@ import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * The to-do list of the example {@code tasks} over HTTP. The service holds all of it, so it answers without asking anybody, and tells
- * browsers of every change, whoever made it.
+ * The to-do list of the example {@code tasks} over HTTP. The service holds the whole list, so it responds from its
+ * local database. It notifies browsers of every change, whichever peer made it.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 @RestController
@@ -47,7 +47,7 @@ public class Service {
 
     public static void main(String[] args) {
         SpringApplication service = new SpringApplication(Service.class);
-        // Browsers listen for ever; who stops the service does not wait for them.
+        // Browsers keep their streams open indefinitely, so a shutdown must not wait for them.
         service.setDefaultProperties(Map.of("server.shutdown", "immediate"));
         service.run(args);
     }
@@ -113,7 +113,7 @@ public class Service {
         change("UPDATE tasks SET done = :value WHERE _id = :id", id, done);
     }
 
-    /** Only marks it: a task that another user ticks off at the same time stays removed. */
+    /** Only marks the task as removed, so that it stays removed if another user ticks it off at the same time. */
     @DeleteMapping("/{id}")
     @ResponseStatus(HttpStatus.NO_CONTENT)
     void remove(@PathVariable String id) {

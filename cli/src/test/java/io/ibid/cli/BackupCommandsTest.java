@@ -364,7 +364,7 @@ class BackupCommandsTest {
         assertThat(file.getParent().toFile().list()).containsExactly("nightly");
     }
 
-    /** The error of a backup from something that responds with these bytes. */
+    /** Returns the error of a backup from a server that responds with these bytes. */
     private String backUpFromProxy(Path file, byte[] body, long announcedLength) throws IOException {
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext("/", exchange -> {

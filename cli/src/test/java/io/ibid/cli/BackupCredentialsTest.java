@@ -68,7 +68,7 @@ final class BackupCredentialsTest {
         database.close();
     }
 
-    /** Restores the backup into a new folder, and serves that. Returns what the command has printed. */
+    /** Restores the backup into a new folder, and serves that folder. Returns the command's output. */
     private String restore(String data, String... options) {
         server.close();
         database.close();

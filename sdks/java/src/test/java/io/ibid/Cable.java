@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** A serial line in memory. Closing an end tells the other nothing, and what nobody has read stays on the line. */
+/** A serial line in memory. One end does not notice when the other is closed, and unread bytes stay on the line. */
 final class Cable {
     final Direction rightward = new Direction();
     final Direction leftward = new Direction();

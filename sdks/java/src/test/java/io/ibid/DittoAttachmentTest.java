@@ -63,7 +63,7 @@ class DittoAttachmentTest {
         return bytes;
     }
 
-    /** Opens a listener and a dialler that both want all photos. */
+    /** Opens a listener and a dialler that both subscribe to all photos. */
     private Ditto[] pair() throws Exception {
         Ditto first = open("first");
         Ditto second = open("second");

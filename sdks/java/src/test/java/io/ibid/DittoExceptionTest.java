@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Codes and reasons are what applications switch over. */
+/** Applications switch over the codes and reasons. */
 class DittoExceptionTest {
 
     /** The reason's name in the spelling of codes. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example in the README is the one that is compiled here, and it does what it says. */
+/** The example in the README is the one that is compiled here, and it works as described. */
 class ExampleTest {
     private static final Path SOURCE = Path.of("src", "test", "java", "io", "ibid", "example", "TwoPeers.java");
 

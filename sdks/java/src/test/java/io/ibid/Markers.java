@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Later events, for tests of something that must not happen: once the marker is there, the earlier event would have
- * come too.
+ * Marker events, for tests of something that must not happen. Once the marker has arrived, an earlier event would have
+ * arrived too.
  */
 public final class Markers {
     private Markers() {}
@@ -23,7 +23,7 @@ public final class Markers {
         }
     }
 
-    /** Sends a subscription to the sender and a document back, each behind whatever was on its way. */
+    /** Sends a subscription to the sender and a document back, each behind any messages that were already in flight. */
     public static void awaitRoundTrip(Ditto sender, Ditto receiver) throws IOException {
         String id = UUID.randomUUID().toString();
         String query = "SELECT * FROM markers WHERE _id = '" + id + "'";

@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tools draw the mesh from this text: its keys, their order and what stands for the unknown do not change. */
+/**
+ * Tools draw the mesh from this JSON, so its keys, their order and its placeholders for unknown values must not change.
+ */
 class PresenceGraphJsonTest {
     private static final String TILL = "pkA7j6GkrL2QC3iP8fhSTM__HdKj1skX5ACa9gT71AbbcC";
     private static final String KITCHEN = "pkAsz3qHvlyhbqwAiSPaseKLgSMQWqPM2ZGHBSIspdOnzG";

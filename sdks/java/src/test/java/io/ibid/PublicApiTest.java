@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * What was public when {@code public-api.txt} was last written still is, member by member: callers do not break unseen.
- * After a change that is meant, and to protect what is new, run this test with {@code -Dibid.api.write=FILE} and look
- * at the difference. The file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions
+ * Every member that was public when {@code public-api.txt} was last written is still public, so callers do not break
+ * unnoticed. After an intended change, or to protect new members, run this test with {@code -Dibid.api.write=FILE} and
+ * review the difference. The file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions
  * pass, removals and changes fail.
  */
 class PublicApiTest {
@@ -53,7 +53,7 @@ class PublicApiTest {
         assertThat(lostSince("/public-api-0.3.0.txt")).isEmpty();
     }
 
-    /** The lines of a golden file that describe no member of today. */
+    /** Returns the lines of a golden file that describe no current member. */
     private static Set<String> lostSince(String file) throws Exception {
         Set<String> members = new TreeSet<>();
         try (InputStream golden = PublicApiTest.class.getResourceAsStream(file)) {
@@ -132,8 +132,8 @@ class PublicApiTest {
     }
 
     /**
-     * What a class has from one that is not public stands in it as a bridge. Other bridges are no members of their own:
-     * null.
+     * A method that a class inherits from a non-public class appears as a bridge; returns that method. Returns null for
+     * other bridges, which are not members of their own.
      */
     private static @Nullable Method hidden(Method bridge) {
         for (Class<?> above = bridge.getDeclaringClass().getSuperclass();

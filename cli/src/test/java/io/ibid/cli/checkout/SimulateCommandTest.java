@@ -89,7 +89,7 @@ class SimulateCommandTest {
                 .startsWith("seed 7: 2 peers");
     }
 
-    /** Two hundred runs would take minutes, so the judgement is asked for alone. */
+    /** Two hundred runs would take minutes, so the test calls only the check of their results. */
     @Test
     void many_runs_in_which_something_was_never_said_have_failed() {
         TreeSet<String> messages = new TreeSet<>(SimulationRuns.unseen(new TreeSet<>()));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A request is repeated only if a cluster says that it has had no effect. */
+/** A request is retried only if a cluster reports that it has had no effect. */
 class ApiClientRetryTest {
     private final List<String> received = new CopyOnWriteArrayList<>();
     private HttpServer server;

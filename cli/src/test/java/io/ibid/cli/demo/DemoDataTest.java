@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The documents that the demo shows are what their origin file says. */
+/** The documents that the demo shows match their origin file. */
 class DemoDataTest {
 
     @Test

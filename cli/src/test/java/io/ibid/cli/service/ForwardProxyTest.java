@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ForwardProxyTest {
     private static final String PASSWORD = "open:sesame";
 
-    /** Arguments: the server's URL, its CA's file, and a folder. Prints what each step brings. */
+    /** An app that prints the result of each step. Its arguments are the server's URL, its CA's file, and a folder. */
     static final class App {
         private App() {}
 

@@ -210,7 +210,7 @@ class PromptTest {
                     Trabant
                     """);
             typist.type("q", "1 change)\nibid> ");
-            // What was seen last stays on the screen, below what was there before.
+            // The last result stays on the screen, below the earlier output.
             assertThat(typist.shown())
                     .contains("ibid> .watch")
                     .contains("Trabant\n(3 rows, commit 3, 1 change)\nibid> ");

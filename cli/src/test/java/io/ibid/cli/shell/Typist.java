@@ -18,7 +18,7 @@ import org.jline.terminal.impl.DumbTerminal;
 import org.jline.terminal.impl.LineDisciplineTerminal;
 import org.jspecify.annotations.Nullable;
 
-/** Sits at a terminal that only exists here, types into the shell, and reads what its screen shows. */
+/** A simulated user, who types into the shell at an emulated terminal and reads its screen. */
 final class Typist implements AutoCloseable {
     private static final int ROWS = 40;
 
@@ -46,7 +46,7 @@ final class Typist implements AutoCloseable {
         });
     }
 
-    /** A terminal of so many columns that can move its cursor, or a dumb one; the shell shows its first prompt. */
+    /** Opens a terminal of the given type and width, and waits for the shell's first prompt. */
     static Typist at(String type, int columns, StatementClient client, @Nullable Path history) throws Exception {
         ScreenTerminal screen = new ScreenTerminal(columns, ROWS);
         OutputStream output = new ScreenStream(screen);
@@ -69,7 +69,7 @@ final class Typist implements AutoCloseable {
         return new Typist(terminal, keys, screen, client, history).await("ibid> ", 0);
     }
 
-    /** Presses keys, then waits until the screen shows a text more often than before. */
+    /** Presses keys, then waits until the screen shows the awaited string more often than before. */
     Typist type(String text, String awaited) throws Exception {
         int before = count(awaited);
         keys.press(text.getBytes(StandardCharsets.UTF_8));
@@ -104,10 +104,7 @@ final class Typist implements AutoCloseable {
         return count;
     }
 
-    /**
-     * What the screen shows, without what is blank at the end of its lines and below them, but for the blank of a
-     * prompt.
-     */
+    /** Returns the screen's text without trailing spaces and empty lines. The space after a prompt is kept. */
     String shown() {
         StringBuilder text = new StringBuilder();
         screen.toString().lines().forEach(line -> text.append('\n').append(line.stripTrailing()));
@@ -127,14 +124,13 @@ final class Typist implements AutoCloseable {
         keys.press(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What Ctrl-C is while nobody reads keys. */
+    /** Sends the signal that Ctrl-C causes while the shell is not reading keys. */
     void interrupt() {
         terminal.raise(Terminal.Signal.INT);
     }
 
     /**
-     * Leaves. What stands on the line is thrown away by a key, not by Ctrl-C, which would overtake what is typed after
-     * it.
+     * Quits the shell. A key clears the current line, because Ctrl-C would overtake the keys that are typed after it.
      */
     @Override
     public void close() throws IOException {
@@ -166,7 +162,7 @@ final class Typist implements AutoCloseable {
         @Override
         public synchronized void flush() {
             String text = pending.toString(StandardCharsets.UTF_8);
-            // What a real terminal does to lines that end without a carriage return.
+            // A real terminal also adds the carriage return to lines that end without one.
             screen.write(text.replaceAll("(?<!\r)\n", "\r\n"));
             pending.reset();
         }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Java as the launcher starts it: with an archive of Ibid's classes, which spares each process a third of its start.
- * Only jars can be archived; where a build has made none, everything starts as well, only later.
+ * Starts Java as the launcher does: with a class data archive, which saves each process a third of its startup time.
+ * Only jars can be archived. If a build has made none, processes still start, but more slowly.
  */
 public final class Launched {
     private static final List<File> ENTRIES = Stream.of(
@@ -25,7 +25,7 @@ public final class Launched {
             .map(File::new)
             .toList();
 
-    /** What {@code ibid} consists of. */
+    /** The class path of {@code ibid}. */
     public static final String CLASS_PATH =
             String.join(File.pathSeparator, ENTRIES.stream().map(File::getPath).toList());
 
@@ -66,7 +66,7 @@ public final class Launched {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            // What newer JDKs want to hear before they load native code, large pages, and the choice of compilers.
+            // Passes on the flags that allow native code on newer JDKs, enable large pages, and choose the compilers.
             if (flag.startsWith("--")
                     || flag.matches(".*(IgnoreUnrecognizedVMOptions|HugePages|TieredStopAtLevel=1)")) {
                 command.add(flag);
@@ -76,7 +76,7 @@ public final class Launched {
         return command;
     }
 
-    /** Keeps the classes that a server has loaded when it is ready. */
+    /** Archives the classes that a server has loaded when it is ready. */
     private static void archive() throws IOException {
         List<String> command = command("-XX:ArchiveClassesAtExit=" + ARCHIVE);
         command.addAll(List.of("-cp", CLASS_PATH, "io.ibid.cli.Main", "serve"));

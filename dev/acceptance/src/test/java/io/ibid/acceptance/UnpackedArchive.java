@@ -31,7 +31,7 @@ public final class UnpackedArchive {
             String name = Files.isDirectory(entry)
                     ? "ibid-" + moduleOf(entry) + "-" + i + ".jar"
                     : entry.getFileName().toString();
-            // With the benchmarks, the command line would take itself for a checkout.
+            // With the benchmarks on its class path, the command line would assume that it runs in a checkout.
             if (!name.matches("ibid-(bench|simulation|acceptance)-.*")) {
                 add(entry, lib.resolve(name));
             }

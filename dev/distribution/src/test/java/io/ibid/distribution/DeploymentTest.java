@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Follows docs/operations/deploying.md with the archive of this build. It runs every {@code sh} block in order, and
  * repeats one that is followed by a {@code text} block until it prints that text. {@code deployment-machine.sh} lists
- * what stands in for the real machine.
+ * the substitutes for parts of a real machine.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
@@ -86,8 +86,8 @@ class DeploymentTest {
     }
 
     /**
-     * Only a user of its own shows that the server may use the files that the steps create. Switching to one needs
-     * root.
+     * Returns the user that runs the service. Only a separate user proves that the server may use the files that the
+     * steps create, but switching to one needs root.
      */
     private String serviceUser() throws IOException, InterruptedException {
         String probe =

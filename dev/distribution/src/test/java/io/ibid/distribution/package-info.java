@@ -1,4 +1,6 @@
-/** Tests of what users install: the archives of {@code ./ibid package}, and the libraries of {@code ./ibid install}. */
+/**
+ * Tests of the installed product: the archives of {@code ./ibid package}, and the libraries of {@code ./ibid install}.
+ */
 @NullMarked
 package io.ibid.distribution;
 

@@ -54,7 +54,7 @@ class AbandonedBackfillTest extends SessionFixture {
         insertCars(server, 3);
         insertBikes(server);
         lab.run(2_000);
-        // Without a CUT in between, the resume token still calls the cars complete.
+        // Without a CUT in between, the resume token still marks the query for cars as complete.
         lab.unsubscribe(device, CARS);
         lab.run(100);
         lab.subscribe(device, CARS);

@@ -84,7 +84,7 @@ class AbsenceTest extends SessionFixture {
         assertThat(Lab.field(other, "cars", "old", "color")).isEqualTo("nothing");
     }
 
-    /** More than ten times as many documents as the remote peer has are no reason to leave out which. */
+    /** A peer lists its documents even if it has more than ten times as many as the remote peer. */
     @Test
     @Tag("slow")
     void a_collection_that_was_emptied_and_forgotten_is_offered_to_who_may_know_better() {

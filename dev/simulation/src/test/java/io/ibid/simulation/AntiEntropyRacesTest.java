@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Anti-entropy rounds that meet other work of the session. They run every few seconds here. */
+/** Anti-entropy rounds that overlap other work of the session. They run every few seconds here. */
 class AntiEntropyRacesTest extends SessionFixture {
 
     private static final String BLUE = "SELECT * FROM cars WHERE color = 'blue'";

@@ -352,7 +352,10 @@ class BreakingLinkTest extends SessionFixture {
         awaitOverSmallSessions(3 * 1_200 * DOCUMENT_BYTES / 2, () -> hasAll(device, all) && hasAll(server, own));
     }
 
-    /** The first query starts from nothing. The second is reconciled, and selects what the device holds already. */
+    /**
+     * The first query starts from nothing. The second is reconciled, and selects documents that the device already
+     * holds.
+     */
     @Test
     void a_progressive_sync_of_several_queries_ends_although_each_session_carries_eight_kilobytes() {
         isProgressive = true;
@@ -424,7 +427,7 @@ class BreakingLinkTest extends SessionFixture {
         }
     }
 
-    /** An eviction in each session voids the checkpoint, so only staged runs carry the backfill on. */
+    /** An eviction in each session invalidates the checkpoint, so the backfill advances only through staged runs. */
     @Test
     void a_backfill_without_a_checkpoint_reuses_what_it_has_staged_around_the_end_of_a_held_page() {
         start(Link.SLOW, OPEN_ORDERS);

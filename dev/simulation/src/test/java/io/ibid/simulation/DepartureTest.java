@@ -84,8 +84,8 @@ class DepartureTest extends SessionFixture {
     }
 
     /**
-     * The wider subscription selects the closed orders, so they leave nothing when they are written. The link's credit
-     * holds up the scan.
+     * The wider subscription selects the closed orders, so writing them is not a departure. The link's credit delays
+     * the scan.
      */
     @ParameterizedTest
     @ValueSource(strings = {"SELECT * FROM `orders`", "SELECT * FROM `orders` WHERE `orders`.`day` = 2"})

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Evictions that meet a unit in flight. */
+/** Evictions that happen while a unit is in flight. */
 class EvictionRacesTest extends SessionFixture {
 
     private static final String BLUE = "SELECT * FROM cars WHERE color = 'blue'";

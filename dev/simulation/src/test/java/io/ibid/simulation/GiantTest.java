@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is
+ * A document may grow beyond the size of one entry: many devices write the same field offline, and all their values are
  * kept.
  */
 class GiantTest extends SessionFixture {

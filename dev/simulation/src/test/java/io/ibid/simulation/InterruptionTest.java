@@ -58,7 +58,7 @@ class InterruptionTest extends SessionFixture {
                         && frame.messages().stream().anyMatch(awaited)));
     }
 
-    /** Each has a car of its own, and the device is about to dial. */
+    /** Sets up two peers that have never met. Each has a car of its own, and the device is about to dial. */
     private void strangers() {
         server = lab.peer(true);
         device = lab.peer(false);

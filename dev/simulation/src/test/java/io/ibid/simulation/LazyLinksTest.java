@@ -72,7 +72,7 @@ class LazyLinksTest extends SessionFixture {
         assertThat(lab.labels()).filteredOn("ACK"::equals).hasSizeBetween(40, 50);
     }
 
-    /** A ring, and a chord for every second one. */
+    /** The peers form a ring, with a chord at every second peer. */
     @Test
     @Tag("slow")
     void in_a_mesh_of_twenty_too() {

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A backfill that is sent straight from records and stored without a merge ends like one that extracts and merges all
- * deltas.
+ * A backfill that is sent straight from records and stored without a merge has the same result as one that extracts and
+ * merges all deltas.
  */
 class PlainDocumentsTest {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";

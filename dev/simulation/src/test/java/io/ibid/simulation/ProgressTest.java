@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transfers end although no session, or no process of the receiver, lasts for more than a small part of them. */
+/** Transfers complete although no session, or no process of the receiver, lasts for more than a small part of them. */
 @Tag("slow")
 class ProgressTest extends SessionFixture {
     private static final String OPEN = "SELECT * FROM `orders` WHERE `open` = 1";

@@ -131,7 +131,7 @@ class ReadOnlyRelayTest {
                 .toList();
     }
 
-    // ---- what passes
+    // ---- documents that are relayed
 
     @Test
     void inserts_updates_and_deletions_pass_three_relays() {
@@ -479,7 +479,7 @@ class ReadOnlyRelayTest {
         });
     }
 
-    // ---- what does not pass
+    // ---- documents that are not relayed
 
     @Test
     void a_gateways_own_change_is_refused_and_holds_back_no_update_of_the_server() {
@@ -699,8 +699,8 @@ class ReadOnlyRelayTest {
     }
 
     /**
-     * Replicas purge removals at different times and get the versions in different orders, and still rebuild what the
-     * server has signed.
+     * Replicas purge removals at different times and get the versions in different orders, and still rebuild the
+     * version that the server has signed.
      */
     @Test
     @Tag("slow")

@@ -90,7 +90,7 @@ class RecordedSessionTest extends SessionFixture {
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
-    /** With an eviction. */
+    /** Makes a few changes, one of which is an eviction. */
     private void aFewChanges() {
         connect();
         lab.write(server, t -> {

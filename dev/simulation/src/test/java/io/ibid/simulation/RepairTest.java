@@ -71,8 +71,8 @@ class RepairTest extends SessionFixture {
     }
 
     /**
-     * Cuts the device's power after it has learned what the friend lacks, but before it sends that. Returns the
-     * friend's store.
+     * Cuts the device's power after it has learned that the friend needs a repair, but before it sends the repair.
+     * Returns the friend's store.
      */
     private StoreId restartBeforeTheRepairArrives(SimulatedPeer friend) {
         lab.start(friend, List.of(device), BLUE);

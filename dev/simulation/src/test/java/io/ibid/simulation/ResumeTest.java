@@ -43,7 +43,7 @@ class ResumeTest extends SessionFixture {
         return HexFormat.of().formatHex(noise);
     }
 
-    /** Two peers that have synced, and are apart now. */
+    /** Sets up two peers that have synced, and are now disconnected. */
     private void meetAndPart(String query) {
         server = lab.peer(true);
         device = lab.peer(false);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A store is rolled back without a sign, and writes before a remote peer can report that. Both of its histories must
+ * A store is rolled back unnoticed, and writes before a remote peer can report the rollback. Both of its histories must
  * survive.
  */
 class RollbackTest extends SessionFixture {

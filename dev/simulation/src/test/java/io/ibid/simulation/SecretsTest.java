@@ -33,7 +33,7 @@ class SecretsTest {
     private static final List<String> SHOPS = List.of("a", "b");
     private static final int STEPS = 60;
 
-    /** Longer than a dead link takes to be noticed, and a dialer to return. */
+    /** Longer than it takes to notice a dead link and to dial again. */
     private static final long SETTLE_MS = 45_000;
 
     /** @param entitled the devices that may have seen it */

@@ -213,7 +213,7 @@ class TricklingLinkTest extends SessionFixture {
                         message instanceof Message.Fault fault && fault.text().startsWith("RECON was not answered"));
     }
 
-    /** Both have cars and have never met. The device is stopped. */
+    /** Sets up two peers that both have cars and have never met. The device is stopped. */
     private void prepareComparison() {
         prepare(LinkProfile.LAN, 500);
         lab.start(server, List.of());
@@ -223,7 +223,7 @@ class TricklingLinkTest extends SessionFixture {
         device.die(false);
     }
 
-    /** The peer never sees messages of this type. */
+    /** Returns an interceptor that drops all messages of this type. */
     static Interceptor dropping(Class<? extends Message> type) {
         return new Interceptor() {
             @Override

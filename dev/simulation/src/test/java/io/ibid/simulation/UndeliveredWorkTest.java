@@ -237,7 +237,7 @@ class UndeliveredWorkTest {
         }
     }
 
-    // ---- refusals
+    // ---- rejections
 
     @Test
     void a_refused_change_holds_back_no_earlier_commit_of_a_long_backlog() {

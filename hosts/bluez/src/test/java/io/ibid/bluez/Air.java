@@ -69,13 +69,13 @@ final class Air {
         cut(link -> !reaches(link.central(), link.peripheral()));
     }
 
-    /** Without channels, each request for one reaches a PSM at which nobody listens. */
+    /** Sets whether channels work. If they do not, each request for one reaches a PSM without a listener. */
     synchronized void allowChannels(boolean isAllowed) {
         allowsChannels = isAllowed;
         channelBytes = 0;
     }
 
-    /** What the listeners have sent on the driver's channels. */
+    /** Returns the bytes that the listeners have sent on the driver's channels. */
     synchronized long channelBytes() {
         return channelBytes;
     }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A machine in a folder, with a private bus. {@link RealBluezTest} has all that needs BlueZ. */
+/**
+ * Tests the driver on a fake machine in a folder, with a private bus. {@link RealBluezTest} has the tests that need
+ * BlueZ.
+ */
 class BluezRadioTest {
     @TempDir
     private Path root;

@@ -140,7 +140,7 @@ final class Controller {
         };
     }
 
-    /** One advertising event of the other controller, which this one reports, answers with a connection, or ignores. */
+    /** Handles one advertising event of the other controller: reports it, responds with a connection, or ignores it. */
     void hear(Controller other) {
         if (!other.isAdvertising) {
             return;

@@ -2,7 +2,7 @@ package io.ibid.bluez;
 
 import io.ibid.transports.DittoRadio.ScanMode;
 
-/** Each problem is reported, and passes with its cause, while the same two radios stay open. */
+/** Each problem is reported, and clears when its cause ends, while the same two radios stay open. */
 record Healing(Guest guest, Probe probe, Probe neighbour) {
     private static final int LATE_ADAPTER = Guest.ADAPTERS;
 

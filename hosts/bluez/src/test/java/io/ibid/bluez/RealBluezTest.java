@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Linux and BlueZ in a virtual machine, with emulated controllers. This shows that the driver uses them rightly, and
- * nothing about real radios.
+ * Linux and BlueZ in a virtual machine, with emulated controllers. This shows that the driver uses them correctly, but
+ * shows nothing about real radios.
  */
 @Tag("long")
 class RealBluezTest {
@@ -53,7 +53,7 @@ class RealBluezTest {
                 .start();
     }
 
-    /** As jars, because opening a file of the host is slow. */
+    /** Copies the class path as jars, because opening a file of the host is slow. */
     private static void copyClassPath(Path code) throws IOException {
         String[] entries = System.getProperty("java.class.path").split(File.pathSeparator);
         ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
-/** What runs in the {@link Guest}, in this order. */
+/** The scenarios that run in the {@link Guest}, in this order. */
 enum Scenario {
     CONTRACT_OVER_L2CAP,
     CONTRACT_OVER_GATT,

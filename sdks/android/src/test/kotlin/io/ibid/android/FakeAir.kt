@@ -29,7 +29,7 @@ class FakeAir(private val app: Context) : AutoCloseable {
     private val ids = AtomicInteger()
     val phones = CopyOnWriteArrayList<FakePhone>()
 
-    /** What a real phone would punish, often without an error. */
+    /** The violations of Android's rules. A real phone would fail on them, often without an error. */
     val violations = CopyOnWriteArrayList<String>()
 
     init {

@@ -26,7 +26,10 @@ import org.robolectric.annotation.Implements
 import org.robolectric.shadows.ShadowConnectivityManager
 import org.robolectric.shadows.ShadowNetwork
 
-/** Stands below Android's own sessions and network specifiers. A peer's handle is the id of its session. Each match is reported once. */
+/**
+ * The fake below Android's own sessions and network specifiers. A peer's handle is the id of its session. Each match is
+ * reported once.
+ */
 @Implements(WifiAwareManager::class)
 class FakeAware : Fake<WifiAwareManager>() {
     class Session(val id: Int, looper: Looper, private val callback: DiscoverySessionCallback) {

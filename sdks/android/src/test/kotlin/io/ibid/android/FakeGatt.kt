@@ -32,7 +32,7 @@ class FakeGatt : Fake<BluetoothGatt>() {
         air.callBack { callback.onConnectionStateChange(real, status, state) }
     }
 
-    /** An adapter that is switched off tells its own clients nothing. */
+    /** Drops the connection silently, as an adapter that is switched off does for its own clients. */
     fun drop() {
         val former = remote ?: return
         remote = null

@@ -63,7 +63,7 @@ class HostTest : AndroidFixture() {
         assertThat(ditto.json("SELECT * FROM notes")).isEqualTo(all)
     }
 
-    /** What Android's build tools make of `record Car(String color, int doors)`. */
+    /** The class that Android's build tools generate for `record Car(String color, int doors)`. */
     data class Car(private val color: String, private val doors: Int) : RecordTag() {
         fun color() = color
 

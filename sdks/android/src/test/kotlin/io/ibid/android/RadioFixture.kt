@@ -19,7 +19,10 @@ import org.junit.After
 import org.junit.Assert.assertThrows
 import org.robolectric.shadow.api.Shadow
 
-/** Two phones in range. Every test ends with the proof that the drivers have kept Android's rules, and have returned all that they took. */
+/**
+ * Two phones in range. Every test ends by checking that the drivers have kept Android's rules, and have released all
+ * their resources.
+ */
 abstract class RadioFixture : AndroidFixture() {
     val air = FakeAir(app)
     val near = air.addPhone()

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application in a peer's JVM. It reads requests from stdin, performs them through the public SDK, and answers on
+ * The application in a peer's JVM. It reads requests from stdin, performs them through the public SDK, and responds on
  * stdout.
  */
 final class App {
@@ -70,7 +70,7 @@ final class App {
         }
     }
 
-    /** For the rest of the process's life. */
+    /** Shrinks the thresholds for the rest of the process's life. */
     void shrinkThresholds(long seed) {
         tinyTuning(seed).install();
     }
@@ -156,7 +156,7 @@ final class App {
         return stages.stream().map(stage -> stage.toCompletableFuture().join()).toList();
     }
 
-    /** Executes the statements in one transaction, which carries on after a statement that fails. */
+    /** Executes the statements in one transaction, which continues after a statement that fails. */
     List<Answer> transact(List<Statement> statements, boolean commit) {
         List<CompletableFuture<DittoQueryResult>> results = new ArrayList<>();
         ditto.getStore()

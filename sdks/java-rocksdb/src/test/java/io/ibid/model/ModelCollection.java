@@ -35,7 +35,7 @@ class ModelCollection {
         return List.of(writer);
     }
 
-    /** Registers what lasts only while the database is open. */
+    /** Makes the registrations that last only while the database is open. */
     void registerOn(PeerProcess peer) {
         observers.forEach((observer, query) -> register(peer, observer, query.statement()));
     }
@@ -49,7 +49,9 @@ class ModelCollection {
         peer.tell(app -> app.observe(observer, query));
     }
 
-    /** The documents after these operations, whose answers must be the model's. Nothing is committed yet. */
+    /**
+     * Returns the documents after these operations, whose outcomes must match the model's. Nothing is committed yet.
+     */
     NavigableMap<String, Document> after(List<Operation> operations, List<App.Answer> answers) {
         NavigableMap<String, Document> next = new TreeMap<>(documents);
         for (int i = 0; i < operations.size(); i++) {

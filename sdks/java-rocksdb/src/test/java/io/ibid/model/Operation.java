@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * A statement together with its meaning. The factories below are the whole model of DQL.
  *
- * @param meaning changes a collection, given as a map from ids to documents, and returns what a peer must answer
+ * @param meaning changes a collection, given as a map from ids to documents, and returns the outcome that a peer must
+ *     produce
  */
 record Operation(Statement statement, Function<NavigableMap<String, Document>, Outcome> meaning) {
     /** An ORDER BY clause that leaves no ties. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a statement answers, in the model or in a peer. */
+/** The outcome of a statement, in the model or in a peer. */
 sealed interface Outcome extends Serializable {
     record Rows(List<Map<String, Object>> rows) implements Outcome {}
 

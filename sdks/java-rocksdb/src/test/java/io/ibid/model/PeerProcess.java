@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** The test's handle on an {@link App} in another JVM. The folder and the log outlive the process. */
 final class PeerProcess implements AutoCloseable {
 
-    /** A request without an answer. */
+    /** A request without a result. */
     interface Command extends Serializable {
         void perform(App app) throws Exception;
     }
@@ -78,7 +78,10 @@ final class PeerProcess implements AutoCloseable {
                         new AssertionError(name + " died, or did not answer within " + Wait.LIMIT.toSeconds() + " s"));
     }
 
-    /** Sends SIGKILL if the request takes longer than {@code delay}. Empty if the process died before it answered. */
+    /**
+     * Sends SIGKILL if the request takes longer than {@code delay}. Returns empty if the process died before it
+     * responded.
+     */
     @SuppressWarnings("unchecked") // the answer is what the request returned
     <T> Optional<T> askAndKillAfter(Duration delay, App.Request<T> request) {
         CompletableFuture<Void> timer = new CompletableFuture<>();
@@ -121,7 +124,7 @@ final class PeerProcess implements AutoCloseable {
         return folder;
     }
 
-    /** What all processes of this peer wrote to stderr. */
+    /** Returns the lines that all processes of this peer have written to stderr. */
     List<String> log() {
         try {
             return Files.exists(log) ? Files.readAllLines(log) : List.of();

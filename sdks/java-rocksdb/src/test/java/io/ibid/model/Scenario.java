@@ -204,9 +204,7 @@ final class Scenario implements AutoCloseable {
         collection.compare();
     }
 
-    /**
-     * Evicts changes that have not synced yet, too. They must reach the follower all the same, and return from there.
-     */
+    /** Also evicts changes that have not synced yet. They must still reach the follower, and return from there. */
     private void evictOnWriter(SyncedCollection collection) {
         replicateFully(collection);
         goOffline(collection.writer);
@@ -298,8 +296,8 @@ final class Scenario implements AutoCloseable {
     }
 
     /**
-     * Times an UPDATE of all documents, and kills the peer while it repeats it. All of it or nothing must be there
-     * afterwards.
+     * Times an UPDATE of all documents, and kills the peer while it repeats the UPDATE. Afterwards the UPDATE must be
+     * complete or absent.
      */
     private void killInMidStatement(ModelCollection collection) {
         PeerProcess peer = collection.writer;

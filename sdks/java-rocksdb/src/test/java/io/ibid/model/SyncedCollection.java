@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * A collection that one peer writes and the other follows through a subscription.
  *
- * <p>The follower may lag. Within its filter it must show exactly what some commit of the writer left, never go back to
- * an earlier commit, and have every commit that the writer reports as synced.
+ * <p>The follower may lag. Within its filter it must show exactly the state after some commit of the writer, never go
+ * back to an earlier commit, and have every commit that the writer reports as synced.
  */
 final class SyncedCollection extends ModelCollection {
     private record Version(NavigableMap<String, Document> documents, long commitId) {}
@@ -19,7 +19,7 @@ final class SyncedCollection extends ModelCollection {
         /** The follower shows one of the versions. */
         STREAMING,
         /**
-         * A peer has evicted documents, or the subscription has changed. Nothing is promised until the follower has
+         * A peer has evicted documents, or the subscription has changed. Nothing is guaranteed until the follower has
          * settled.
          */
         BACKFILLING

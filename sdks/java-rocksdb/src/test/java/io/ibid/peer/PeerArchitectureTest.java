@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The peer executes what the core decides: each effect has one package, and nothing below knows the public API. */
+/** The peer executes the core's decisions. Each effect has one package, and no lower package knows the public API. */
 @Tag("slow")
 class PeerArchitectureTest {
     private static final Pattern SOCKETS =
@@ -69,7 +69,7 @@ class PeerArchitectureTest {
                 .check(IBID);
     }
 
-    /** SLF4J complains aloud when it is asked for a logger and the application has no provider. */
+    /** SLF4J prints a warning when a logger is requested and the application has no provider. */
     @Test
     void loggers_of_the_library_come_from_one_place() {
         noClasses()

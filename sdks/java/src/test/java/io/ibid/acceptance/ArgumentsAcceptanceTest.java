@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What may be given to a statement, as it is or inside a record. */
+/** The values that a statement accepts as arguments, directly or inside a record. */
 class ArgumentsAcceptanceTest extends OneInstance {
     record Price(String id, BigDecimal price, DittoULong size, DittoCborSerializable tags) {}
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What has no effect says so, once in a process, and stands in the table of the documentation. */
+/** A setting without effect is reported once in each process, and is listed in the documentation's table. */
 @Tag("slow")
 class InertSettingsAcceptanceTest {
     @TempDir

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A subscription either works or is refused at the call, and none stops the sync of the others. */
+/** A subscription either works or is rejected at the call, and none stops the sync of the others. */
 @Tag("slow")
 class LargeSubscriptionsTest {
     private static final String BY_IDS = "SELECT * FROM c WHERE _id IN :ids";
@@ -41,7 +41,7 @@ class LargeSubscriptionsTest {
         sender.sync.start();
     }
 
-    /** Whatever was subscribed to, the other direction still works, and the session has never failed. */
+    /** After any subscription, the other direction must still work, and the session must never have failed. */
     @AfterEach
     void close() throws Exception {
         try {

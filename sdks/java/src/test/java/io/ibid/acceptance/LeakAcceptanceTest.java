@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances that are closed leave nothing behind, counted by the system itself. */
+/** Closed instances leak no resources, as counted by the operating system. */
 @Tag("slow")
 class LeakAcceptanceTest {
     private static final Path SELF = Path.of("/proc/self");
 
-    /** One thread of the process tells the time for all instances. */
+    /** One timer thread serves all instances of the process. */
     private static final String SHARED = "ibid-timers";
 
     @TempDir

@@ -167,7 +167,7 @@ class LifecycleAcceptanceTest extends OneInstance {
         }
     }
 
-    /** In a process of its own, as the folder of this one is none to write to. */
+    /** Runs in a process of its own, because the test must not write to this process's working directory. */
     @Test
     @Tag("slow")
     void without_a_directory_of_its_own_a_database_lies_below_the_root_by_its_id() throws Exception {

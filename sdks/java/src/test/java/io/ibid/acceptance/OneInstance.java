@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the tests of one open instance have in common; more of them can be opened beside it. */
+/** The base of the tests of one open instance. A test can open further instances beside it. */
 abstract class OneInstance {
     @TempDir
     Path directory;

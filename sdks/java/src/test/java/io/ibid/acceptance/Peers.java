@@ -51,7 +51,7 @@ final class Peers implements AutoCloseable {
         return thread;
     }
 
-    /** Lets the second dial the first, without starting them. */
+    /** Configures the dialling peers to connect to the listening one, without starting them. */
     static void connect(Ditto listening, Ditto... dialling) throws IOException {
         int port = FreePort.choose();
         listening.updateTransportConfig(config ->

@@ -61,7 +61,7 @@ class PresenceAcceptanceTest {
         return ditto.getPresence().getGraph().getRemotePeers();
     }
 
-    /** Once it has told of itself. */
+    /** Returns the remote peer, once it has announced its name. */
     private static DittoPeer known(Ditto ditto, String deviceName) throws Exception {
         Wait.until(() ->
                 remotes(ditto).stream().anyMatch(peer -> peer.getDeviceName().equals(deviceName)));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** In a heap of 64 MiB, reads succeed where the answer is small and are refused by name where it is not. */
+/** In a heap of 64 MiB, a read succeeds if its result is small, and otherwise fails with a specific error. */
 @Tag("slow")
 class SmallHeapReadsTest {
     @TempDir

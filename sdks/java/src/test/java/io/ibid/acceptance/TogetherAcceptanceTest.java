@@ -78,7 +78,7 @@ class TogetherAcceptanceTest {
         }
     }
 
-    /** The other process: answers what it gets, until it is told to end. */
+    /** The other process, which responds to the documents that it receives until it is told to stop. */
     public static void main(String[] arguments) throws Exception {
         try (Ditto ditto = DittoFactory.create(
                 Peers.config("shop").persistenceDirectory(Path.of(arguments[0])).build())) {

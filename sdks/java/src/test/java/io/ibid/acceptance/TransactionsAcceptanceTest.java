@@ -65,7 +65,7 @@ class TransactionsAcceptanceTest extends OneInstance {
 
     @Test
     void an_attachment_that_is_made_inside_is_refused_at_once() {
-        // No timeout can end the transaction in place of the refusal.
+        // No timeout may end the transaction before the rejection does.
         ditto.store
                 .execute("ALTER SYSTEM SET transaction_idle_timeout_seconds = 0")
                 .close();

@@ -1,2 +1,5 @@
-/** What an application written for the original may count on, from outside: each class is named after what it shows. */
+/**
+ * Tests, from outside, the behaviour that an application written for Ditto may rely on. Each class is named after its
+ * subject.
+ */
 package io.ibid.acceptance;

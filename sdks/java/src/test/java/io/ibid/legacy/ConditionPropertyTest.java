@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generated conditions over generated documents select what they mean, with and without an index. */
+/**
+ * Generated conditions select the same generated documents as a reference implementation, with and without an index.
+ */
 @Tag("slow")
 class ConditionPropertyTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 200 : 4;

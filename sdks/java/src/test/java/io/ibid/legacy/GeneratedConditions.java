@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Documents and conditions that meet often: few fields, few values, every type, null and absence. */
+/**
+ * Generates documents and conditions that often match. They have few fields and few values, and include every type,
+ * null and absent fields.
+ */
 final class GeneratedConditions {
     private static final List<List<Object>> PATHS = List.of(
             List.of("a"),
@@ -124,7 +127,7 @@ final class GeneratedConditions {
         return new NaiveCondition.Field(PATHS.get(random.nextInt(PATHS.size())));
     }
 
-    /** Written into the text, or given as an argument. */
+    /** Returns a constant that is either a literal or an argument. */
     private NaiveCondition.Term constant(@Nullable Object value) {
         if (random.nextInt(3) > 0) {
             return new NaiveCondition.Constant(value);

@@ -157,7 +157,7 @@ class LiveQueryTest {
         }
     }
 
-    /** As the documentation of the event says. */
+    /** Applies an event to the old documents, as the event's documentation describes. */
     private static List<DittoDocument> applied(List<DittoDocument> old, Call call) {
         DittoLiveQueryEvent.Update update = call.update();
         assertThat(update.getOldDocuments()).isEqualTo(old);

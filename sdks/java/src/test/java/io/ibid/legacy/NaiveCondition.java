@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition of the older language with its text and its meaning, written from the language's description and not from
- * the engine: true, false, or null for unknown. What is compared with something absent, with null or with another type
- * is unknown.
+ * A condition of the legacy query language, with its text and its value: true, false, or null for unknown. It is
+ * written from the language's description and not from the engine. A comparison with an absent field, with null or with
+ * another type is unknown.
  */
 sealed interface NaiveCondition {
-    /** What an absent field is. */
+    /** The value of an absent field. */
     Object ABSENT = new Object() {
         @Override
         public String toString() {
@@ -213,7 +213,7 @@ sealed interface NaiveCondition {
         }
     }
 
-    /** How two values compare; null when they do not. Lists are only asked whether they are equal. */
+    /** Compares two values, or returns null if they are not comparable. Lists are only compared for equality. */
     static @Nullable Integer order(@Nullable Object a, @Nullable Object b) {
         if (a instanceof Number x && b instanceof Number y) {
             return Double.compare(x.doubleValue(), y.doubleValue());

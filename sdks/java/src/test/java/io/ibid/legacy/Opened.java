@@ -18,7 +18,7 @@ final class Opened {
                 .build());
     }
 
-    /** A port that the one listens on and the other connects to, once both start. */
+    /** Configures a port on which the first peer listens and to which the second connects, once both have started. */
     static void connect(Ditto listening, Ditto connecting) throws IOException {
         int port = FreePort.choose();
         listening.updateTransportConfig(config ->

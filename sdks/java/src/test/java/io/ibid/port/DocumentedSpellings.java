@@ -19,8 +19,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls as the documentation and the samples of the original spell them, in both of its dialects. Nobody runs it: that
- * it compiles, with these static types and these catch clauses, is the test.
+ * Calls as Ditto's documentation and samples spell them, in both of its dialects. This class is never run. The test is
+ * that it compiles, with these static types and these catch clauses.
  */
 @SuppressWarnings({"unused", "deprecation", "EmptyCatch", "CatchAndPrintStackTrace", "FutureReturnValueIgnored"})
 final class DocumentedSpellings {

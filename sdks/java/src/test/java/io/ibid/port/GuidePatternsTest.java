@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of the guides on sync scopes and on the sync status, as it stands there but for the imports. */
+/** The code of the guides on sync scopes and on the sync status, unchanged except for the imports. */
 @DisplayName("A compile-only source set with: both quickstart files' call patterns, the snippets of the "
         + "guides in both APIs, the docs' transport snippets (both spellings), `catch` clauses for every "
         + "declared exception, explicit and implicit lambdas for all listener kinds.")

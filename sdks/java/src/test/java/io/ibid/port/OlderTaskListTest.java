@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application as they are written in Java for version 4 of the original: opened with an identity, with calls that
- * block, errors that are caught where the documentation caught them, and lambdas that return Kotlin's {@code Unit}.
+ * A typical Java application for version 4 of Ditto. It opens with an identity, uses blocking calls, catches errors
+ * where the documentation does, and has lambdas that return Kotlin's {@code Unit}.
  */
 class OlderTaskListTest {
     @TempDir
     File directory;
 
-    /** Stands for Kotlin's, which is no part of this library. */
+    /** Stands in for Kotlin's {@code Unit}, which is not part of this library. */
     private enum Unit {
         INSTANCE
     }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application from before DQL as they are written in Java: classes for callbacks, fields for what documents and
- * events have.
+ * A typical Java application from before DQL. It has classes for callbacks, and reads documents and events through
+ * fields.
  */
 @Tag("slow")
 class OldestTaskListTest {

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A server application as they are written for version 5 of the original: a manager that owns the instance, and a
- * repository with stages.
+ * A typical server application for version 5 of Ditto: a manager that owns the instance, and a repository with stages.
  */
 @Tag("slow")
 class TaskBoardTest {

@@ -1,5 +1,5 @@
 /**
- * The call patterns of applications that were written for the original: they have to compile, and those of the guides
- * to run.
+ * The call patterns of applications that were written for Ditto. All of them must compile, and those of the guides must
+ * also run.
  */
 package io.ibid.port;

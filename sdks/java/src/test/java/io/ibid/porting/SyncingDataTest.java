@@ -70,7 +70,7 @@ class SyncingDataTest {
         Wait.untilAsserted(() -> assertThat(ids(peer, collection)).containsExactly(ids));
     }
 
-    /** Whatever was on its way has arrived, because a later write of the same peer has. */
+    /** Waits for a later write of the same peer, which proves that its earlier writes have arrived. */
     private void awaitMark(String mark) throws InterruptedException {
         DittoSubscription marks = ditto.store.collection("marks").findAll().subscribe();
         other.store.collection("marks").upsert(Map.of("_id", mark));

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/reference/http.md as they stand there, in their order, and compares what they give. */
+/** Runs the examples of docs/reference/http.md unchanged and in order, and compares their output with the page. */
 final class HttpDocumentTest {
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n```json\n(.*?)\n```", Pattern.DOTALL);
 
     @TempDir
     Path directory;
 
-    /** A command and its answer, both as printed. */
+    /** A command and its output, both as printed. */
     private record Example(String command, String answer) {}
 
     @Test

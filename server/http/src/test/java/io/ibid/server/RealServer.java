@@ -87,7 +87,7 @@ public final class RealServer implements AutoCloseable {
         return send("POST", "/api/" + version + "/store/execute", KEY, body(statement, arguments));
     }
 
-    /** Asks the devices that are connected. */
+    /** Sends a remote query to the connected devices. */
     public HttpResponse<String> ask(String version, String statement, String arguments) {
         return send("POST", "/api/" + version + "/sync/remote_execute", KEY, body(statement, arguments));
     }

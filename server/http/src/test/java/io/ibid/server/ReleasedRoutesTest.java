@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The routes of a release keep answering. Rows are added with each release, and never changed. */
+/** The routes of a release keep working. Rows are added with each release, and never changed. */
 class ReleasedRoutesTest {
     private static RealServer server;
     private static HeldBlob attachment;

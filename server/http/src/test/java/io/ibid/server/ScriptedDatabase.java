@@ -27,7 +27,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database whose statements are stage directions: {@code ROWS 10 100}, {@code INSERT a b},
+ * A mock database whose statements are scripted commands: {@code ROWS 10 100}, {@code INSERT a b},
  * {@code FAIL query/invalid text}, …
  */
 public final class ScriptedDatabase implements ServedDatabase {

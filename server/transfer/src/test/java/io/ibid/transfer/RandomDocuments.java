@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates documents whose names and texts are those that formats trip over. */
+/** Generates documents with names and strings that file formats often get wrong. */
 final class RandomDocuments {
     private static final List<String> PIECES = List.of(
             "a",
@@ -67,7 +67,7 @@ final class RandomDocuments {
     /** A document and the type declarations with which it is inserted. */
     record Typed(Value.Struct fields, String declarations) {}
 
-    /** What a table keeps: no null and no binary value at the top. */
+    /** Returns a document that a tabular format preserves: it has no null and no binary value at the top level. */
     Value.Struct plain(int number) {
         Value.Struct.Builder document = Value.Struct.builder();
         for (int i = random.nextInt(5); i > 0; i--) {

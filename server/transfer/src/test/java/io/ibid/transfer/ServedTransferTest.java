@@ -209,7 +209,7 @@ class ServedTransferTest {
         return digest.finish().toString();
     }
 
-    /** Imports a compressed archive with a document for each length, whose attachment is so many zeros. */
+    /** Imports a compressed archive with a document for each length, whose attachment has that many zeros. */
     private static String importZeros(String key, String collection, int... lengths) throws Exception {
         StringBuilder lines = new StringBuilder(
                 "{'ibid_archive':1,'collections':['%s']}\n{'collection':'%<s'}\n".formatted(collection));

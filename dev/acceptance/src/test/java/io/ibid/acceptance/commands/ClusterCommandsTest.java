@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The options of {@code serve} for a cluster, and what other commands make of a cluster and its folders. */
+/** The options of {@code serve} for a cluster, and how other commands treat a cluster and its folders. */
 class ClusterCommandsTest {
     private static final String API_KEY = "0123456789abcdef";
-    /** Never connected to: each start that names it is refused earlier. */
+    /** No test connects to this broker: each start that names it is rejected earlier. */
     private static final String BROKER = "--kafka=127.0.0.1:1";
 
     @TempDir
@@ -37,7 +37,7 @@ class ClusterCommandsTest {
         return new Result(code, out.toString(), err.toString());
     }
 
-    /** The error of a start that is refused before it creates anything. */
+    /** Returns the error of a start that is rejected before it creates anything. */
     private String refusal(String... options) {
         Path data = folder.resolve("data");
         Result result = run(Stream.concat(Stream.of("serve", "--data=" + data), Stream.of(options))

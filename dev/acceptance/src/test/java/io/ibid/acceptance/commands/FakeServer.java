@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records requests and answers each with what the test wants. */
+/** A mock server that records requests and sends the responses that the test supplies. */
 final class FakeServer implements AutoCloseable {
     static final String KEY = "a-key-of-some-length";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands that speak HTTP, against a server that only plays one. */
+/** The commands that use HTTP, against a mock server. */
 class HttpCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

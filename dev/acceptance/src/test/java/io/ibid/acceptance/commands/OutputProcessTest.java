@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where what a command prints cannot go. */
+/** Commands whose output cannot be written. */
 @Tag("slow")
 class OutputProcessTest {
     @TempDir

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The storage of production does what the simulator relies on. Peers and the simulation know nothing of each other, and
- * are built and tested at the same time.
+ * The production storage keeps the contract that the simulator relies on. The test is here because the peer's module
+ * and the simulator's do not depend on each other, and are built and tested in parallel.
  */
 @Tag("slow")
 @ParameterizedClass

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./ibid test} in a small checkout, with a script in Maven's place that notes what it is asked to run. */
+/** {@code ./ibid test} in a small checkout, with a script in Maven's place that records its arguments. */
 class SuiteScriptTest {
     private static final String MAVEN = """
         #!/bin/sh

@@ -43,7 +43,7 @@ final class ConsoleBrowser implements AutoCloseable {
 
     private static final Duration PATIENCE = Wait.LIMIT;
 
-    /** Chromium logs every failed request. Those to the API are the views' business. */
+    /** Chromium logs every failed request. The views handle failed requests to the API themselves. */
     private static final Pattern FAILED_API_REQUEST =
             Pattern.compile("(?!\\S*/console/)http://127\\.0\\.0\\.1\\S* - Failed to load resource.*");
 
@@ -106,7 +106,7 @@ final class ConsoleBrowser implements AutoCloseable {
         driver.manage().timeouts().scriptTimeout(PATIENCE);
     }
 
-    /** For what the methods here lack, such as dragging and DevTools commands. */
+    /** Returns the driver, for actions that this class lacks, such as dragging and DevTools commands. */
     ChromeDriver driver() {
         return driver;
     }
@@ -302,7 +302,7 @@ final class ConsoleBrowser implements AutoCloseable {
         useTheme("light");
     }
 
-    /** Ends a test: forgets the page's keys and settings, and fails if the page had an error. */
+    /** Ends a test: clears the page's keys and settings, and fails if the page had an error. */
     void leavePage() {
         script("if (location.protocol === 'http:') { sessionStorage.clear(); localStorage.clear(); }");
         driver.get("about:blank");

@@ -62,7 +62,7 @@ class ConsoleDemoTest {
         return (Value.Struct) Json.parse(text);
     }
 
-    /** What the server, anna, ben and carla show, in this order. */
+    /** Waits for the notes that the server, anna, ben and carla show, in this order. */
     private static void awaitNotes(ConsoleBrowser browser, String... expected) {
         browser.await(
                 "the notes " + List.of(expected),

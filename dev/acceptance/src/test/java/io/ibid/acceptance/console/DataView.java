@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.openqa.selenium.WebElement;
 
-/** What the tests of the Data view share. */
+/** Helpers for the tests of the Data view. */
 record DataView(ConsoleBrowser browser, Site site) {
     static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");

@@ -19,10 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One database of a running process, and a key for it: what a console is opened on, and what a test prepares and checks
- * over HTTP.
+ * One database of a running process, and a key for it. A test opens the console on it, and prepares and checks it over
+ * HTTP.
  *
- * @param url of the console's page, with a slash at the end
+ * @param url the URL of the console's page, with a slash at the end
  */
 record Site(Child process, URI url, String key) {
     private static final HttpClient CLIENT =

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 /** An example that runs between pipes, as the launcher starts it. */
 final class Example implements AutoCloseable {
 
-    /** The class path is longer than a command may be for some who start it. Examples multicast on loopback only. */
+    /**
+     * The class path is in the environment, because it is too long for the command line of some launchers. Examples
+     * multicast on loopback only.
+     */
     static final Map<String, String> ENVIRONMENT =
             Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
 
@@ -33,8 +36,8 @@ final class Example implements AutoCloseable {
     }
 
     /**
-     * What the launcher makes of {@code ./ibid example NAME ARGUMENTS}. It finds the classes by its
-     * {@link #ENVIRONMENT}.
+     * Returns the Java command that the launcher runs for {@code ./ibid example NAME ARGUMENTS}. It finds the classes
+     * through {@link #ENVIRONMENT}.
      */
     static List<String> java(Path examples, String command) {
         String[] words = command.split(" ");
@@ -66,7 +69,7 @@ final class Example implements AutoCloseable {
         in.close();
     }
 
-    /** Waits until it has said this, after what was waited for before. */
+    /** Waits until the example has printed this text, after the text that was last awaited. */
     void says(String text) throws IOException {
         Wait.explained(() -> "waited for \"" + text + "\" in: " + output())
                 .untilTrue(() -> !process.isAlive() || output().indexOf(text, heard) >= 0);
@@ -77,12 +80,12 @@ final class Example implements AutoCloseable {
         heard = at + text.length();
     }
 
-    /** All that it has written to stdout and stderr. */
+    /** Returns all that the example has written to stdout and stderr. */
     String output() throws IOException {
         return Files.readString(out);
     }
 
-    /** Its exit code. */
+    /** Waits for the example to end, and returns its exit code. */
     int ended() throws IOException, InterruptedException {
         if (!process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError("it does not end; it said " + Files.readString(out));

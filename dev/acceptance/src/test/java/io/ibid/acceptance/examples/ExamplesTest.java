@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples do what their pages say, started by the commands that stand there. */
+/** The examples work as their pages describe, when started by the commands on those pages. */
 @Tag("slow")
 class ExamplesTest {
     private static final Path EXAMPLES = root().resolve("examples");

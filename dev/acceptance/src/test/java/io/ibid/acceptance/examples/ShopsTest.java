@@ -147,7 +147,7 @@ final class ShopsTest {
         assertThat(search("chain-server/chain/ditto_logs", "revocation.create")).isNotEmpty();
         assertThat(search("chain-server/chain/ditto_logs", credentials)).isEmpty();
         assertThat(search("sam/ditto_logs", credentials)).isEmpty();
-        // What Max had before may stay in his files until they are compacted.
+        // Documents that Max had before may stay in his files until they are compacted.
         assertThat(search("max", last, afterNarrowing)).containsOnlyKeys(last);
     }
 
@@ -321,7 +321,7 @@ final class ShopsTest {
         return opened(Example.start(java, folder));
     }
 
-    /** The texts that occur below a folder, each with a file that has it. */
+    /** Returns those of the strings that occur below a folder, each with a file that contains it. */
     private Map<String, Path> search(String path, String... texts) throws IOException {
         Map<String, Path> found = new HashMap<>();
         try (Stream<Path> files = Files.walk(folder.resolve(path))) {

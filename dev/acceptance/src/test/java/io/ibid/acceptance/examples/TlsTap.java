@@ -48,7 +48,7 @@ final class TlsTap implements AutoCloseable {
                 to.getOutputStream().write(buffer, 0, length);
             }
         } catch (IOException closed) {
-            // One side has ended, and now both have.
+            // One side has closed its connection, so both are closed.
         }
     }
 

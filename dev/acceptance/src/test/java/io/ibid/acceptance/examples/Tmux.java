@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Real terminals, held by a tmux of our own. */
+/** Real terminals, in a tmux server that belongs to the test. */
 final class Tmux implements AutoCloseable {
 
     private final Path folder;
@@ -52,8 +52,8 @@ final class Tmux implements AutoCloseable {
     }
 
     /**
-     * Opens a terminal for a command, which finds the environment that the first one was given. A shell outlives its
-     * Ctrl-C and shows its exit code: tmux 3.3 does not always notice the end of a program itself.
+     * Opens a terminal for a command, which inherits the environment of the first terminal. A shell survives the
+     * command's Ctrl-C and shows its exit code, because tmux 3.3 does not always notice that a program has ended.
      */
     Screen open(String name, List<String> command, Map<String, String> environment)
             throws IOException, InterruptedException {

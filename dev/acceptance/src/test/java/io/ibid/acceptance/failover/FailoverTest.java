@@ -216,7 +216,7 @@ class FailoverTest {
         workloads.awaitIncrementsOnDevice(5);
     }
 
-    /** The time until all databases take writes. */
+    /** Returns the time until all databases accept writes. */
     private Duration timeToWrite(String cause) {
         List<CompletableFuture<Duration>> probes = Workloads.DATABASES.stream()
                 .map(database -> CompletableFuture.supplyAsync(
@@ -230,7 +230,7 @@ class FailoverTest {
         return longest;
     }
 
-    /** Waits until the cluster can take the next fault. */
+    /** Waits until the cluster can tolerate the next fault. */
     private void recover() {
         assertThat(cluster.servers()).allMatch(IbidProcess::isAlive);
         assertThat(kafka.brokers()).allMatch(Broker::isAlive);
@@ -245,8 +245,8 @@ class FailoverTest {
     }
 
     /**
-     * Returns the bytes that the device has received for it. They are random, so compression cannot hide a second
-     * download.
+     * Returns the bytes that the device has received for the catalog. They are random, so compression cannot hide a
+     * second download.
      */
     private long downloadCatalog() {
         SplittableRandom random = new SplittableRandom(1);

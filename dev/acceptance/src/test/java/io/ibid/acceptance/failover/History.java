@@ -22,7 +22,7 @@ final class History {
     /** The end of a write whose outcome is unknown: it may take effect at any later time, or never. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** A write that was certainly refused is no part of a history. */
+    /** A write that was certainly rejected is not part of a history. */
     record Operation(boolean isWrite, long value, long start, long end) {}
 
     private record Zone(Operation endsFirst, Operation startsLast) {

@@ -81,7 +81,8 @@ class KafkaCommandTest {
     }
 
     /**
-     * An orphan may stay in the process table, so its socket tells when it has ended. A timeout is no SocketException.
+     * An orphan may stay in the process table, so its socket shows when it has ended. A timeout is not a
+     * SocketException.
      */
     private static void awaitEnd(Socket socket) throws IOException {
         try {

@@ -53,7 +53,7 @@ final class Workloads implements AutoCloseable {
                 + Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000\n");
     }
 
-    /** Waits until the clients have made so many more acknowledged increments. */
+    /** Waits until the clients have made the given number of further acknowledged increments. */
     void awaitIncrements(int more) {
         awaitMore(overHttp, more);
     }
@@ -100,7 +100,7 @@ final class Workloads implements AutoCloseable {
         }
     }
 
-    /** Ends the load, and checks every promise. */
+    /** Ends the load, and checks every invariant. */
     void check() {
         clients.close();
         assertThat(clients.failures()).isEmpty();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Documents and a large content on one link. */
+/** Documents and a large blob on one link. */
 @Tag("slow")
 @Tag("alone")
 class AttachmentPriorityTest {
@@ -92,7 +92,7 @@ class AttachmentPriorityTest {
                 .close();
     }
 
-    /** So many bytes that do not repeat from chunk to chunk. */
+    /** Returns a stream of the given length, whose bytes do not repeat from chunk to chunk. */
     private static InputStream endless(long length) {
         byte[] block = new byte[1 << 20];
         new Random(1).nextBytes(block);

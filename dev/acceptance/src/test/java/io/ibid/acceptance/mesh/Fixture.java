@@ -93,7 +93,7 @@ public final class Fixture implements AutoCloseable {
                     "message");
         }
 
-        /** Waits until it is connected to so many peers, and has no finding. */
+        /** Waits until this member is connected to the given number of peers, and has no finding. */
         public void awaitHealthy(int connected) {
             Wait.until(
                     () -> execute("SELECT * FROM system:sync_peers WHERE status = 'Connected'"),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Times that the SDK promises. */
+/** The latencies that the SDK guarantees. */
 @Tag("slow")
 @Tag("alone")
 class PromptnessTest {

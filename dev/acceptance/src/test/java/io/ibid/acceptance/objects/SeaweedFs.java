@@ -97,7 +97,7 @@ public final class SeaweedFs implements AutoCloseable {
         return new SeaweedFs(process, ports);
     }
 
-    /** Below the ports that the system hands out by itself, and those of the tests' brokers. */
+    /** Returns ports below the system's ephemeral range, and below those of the tests' brokers. */
     private static List<Integer> freePorts(int count) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         Set<Integer> ports = new LinkedHashSet<>();
@@ -106,7 +106,7 @@ public final class SeaweedFs implements AutoCloseable {
                     new ServerSocket(ThreadLocalRandom.current().nextInt(5_000, 10_000), 1, loopback)) {
                 ports.add(socket.getLocalPort());
             } catch (BindException taken) {
-                // Another one will be free.
+                // The port is in use, so the loop tries another.
             }
         }
         return new ArrayList<>(ports);

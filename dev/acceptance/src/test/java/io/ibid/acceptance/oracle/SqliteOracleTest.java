@@ -32,15 +32,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A database by other people, asked the same over the same real documents with nested arrays and objects, answers the
- * same rows.
+ * SQLite and Ibid return the same rows for equivalent queries over the same real documents, which have nested arrays
+ * and objects.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class SqliteOracleTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
     private static final int STATEMENTS = LONG ? 50_000 : 1_000;
-    /** One document in so many, since most statements read all of them. */
+    /** The test uses one document in this many, since most statements read all of them. */
     private static final int SHARE = LONG ? 4 : 20;
 
     private static final double ROUNDING = 1e-9;
@@ -112,7 +112,7 @@ class SqliteOracleTest {
         return rows;
     }
 
-    /** What SQLite calls NULL is absent here. */
+    /** Converts a value of SQLite, whose NULL corresponds to an absent value here. */
     private static Value value(Object value) {
         return switch (value) {
             case null -> Value.MISSING;

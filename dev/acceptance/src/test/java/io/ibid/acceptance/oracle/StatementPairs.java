@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Random SELECTs over the features, each in DQL and in SQLite's SQL. Only what both languages say alike: texts with
- * texts and numbers with numbers, no tests of NULL or MISSING, no COUNT of booleans. What is missing here is NULL
- * there, and sorts last, then first.
+ * Random SELECTs over the features, each in DQL and in SQLite's SQL. They use only constructs that mean the same in
+ * both languages: strings are compared with strings and numbers with numbers, and there is no test of NULL or MISSING
+ * and no COUNT of booleans. MISSING in DQL is NULL in SQLite; it sorts last in DQL and first in SQLite.
  */
 final class StatementPairs {
     private static final List<String> TEXTS = List.of("area", "name", "description", "source_file", "mdn_url");
@@ -25,13 +25,13 @@ final class StatementPairs {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
     }
 
-    /** One thing in both languages. */
+    /** One expression or statement in both languages. */
     record Pair(String dql, String sql) {
         static Pair of(String both) {
             return new Pair(both, both);
         }
 
-        /** Both written with these parts in place of the marks {@code $0}, {@code $1}. */
+        /** Returns a pair with the parts in place of the markers {@code $0}, {@code $1}. */
         static Pair written(String dql, String sql, Pair... parts) {
             String left = dql;
             String right = sql;
@@ -111,7 +111,7 @@ final class StatementPairs {
                         field(alias, "support"));
             case 4 -> Pair.same("abs($0)", number(depth - 1, alias));
             case 5 -> Pair.same("(- $0)", number(depth - 1, alias));
-            // A division by nothing would be NULL, which sorts before MISSING, and in SQL they are one.
+            // A division by zero would be NULL. In DQL, NULL sorts before MISSING, while SQL cannot tell them apart.
             case 6 -> Pair.same("($0 " + pick(List.of("/ 2", "% 3", "/ 7", "% 2")) + ")", number(depth - 1, alias));
             default ->
                 Pair.same(
@@ -153,7 +153,7 @@ final class StatementPairs {
         return Pair.written("($0 = " + value + ")", "($0 = " + (value ? 1 : 0) + ")", field(alias, pick(BOOLEANS)));
     }
 
-    /** Conditions on nested arrays and objects; the ones on arrays only where there is one. */
+    /** Returns a condition on nested arrays or objects. A condition on an array applies only where the array exists. */
     private Pair ofArray(String alias) {
         String each = "FROM json_each(" + alias + ".doc, '$.tags')";
         String has = "CASE WHEN json_type(" + alias + ".doc, '$.tags') = 'array' THEN ";
@@ -199,7 +199,7 @@ final class StatementPairs {
 
     // ---- statements
 
-    /** A statement whose rows come in one right order, all columns with names. */
+    /** Returns a statement whose rows have only one correct order, and whose columns all have names. */
     Pair select() {
         return switch (random.nextInt(8)) {
             case 0, 1, 2 -> grouped();
@@ -223,7 +223,7 @@ final class StatementPairs {
                 String.join(", ", pairs.stream().map(Pair::sql).toList()));
     }
 
-    /** Nothing sorts last in DQL and first in SQLite. */
+    /** An absent value sorts last in DQL and first in SQLite. */
     private Pair sorted(Pair key) {
         boolean descending = maybe(2);
         return Pair.written(
@@ -249,7 +249,7 @@ final class StatementPairs {
     private Pair plain() {
         List<Pair> order = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
-            // A number alone would be the number of a column to SQLite.
+            // SQLite would read a bare number as a column's position.
             order.add(sorted(maybe(2) ? text(1, "f") : Pair.same("($0 + $1)", number(1, "f"), field("f", "depth"))));
         }
         order.add(field("f", "_id"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server in a process of its own does with input that it must refuse, while a peer is connected to it. */
+/** A server process rejects bad input, while a peer is connected to it. */
 @Tag("slow")
 class BadInputTest {
     private static final int MIB = 1 << 20;
@@ -44,7 +44,7 @@ class BadInputTest {
         pair.close();
     }
 
-    /** Whatever it was: both processes live, their data flows, and their session is the same as before. */
+    /** After any input, both processes must be alive and sync their data over the same session as before. */
     @AfterEach
     void everybody_lives_on() throws Exception {
         pair.proveLife();
@@ -134,12 +134,12 @@ class BadInputTest {
         return new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    /** The other side may say why; then it must close. */
+    /** Reads until the server closes the connection. The server may send a reason first. */
     private static void readToTheEnd(Socket socket) throws IOException {
         InputStream in = socket.getInputStream();
         try {
             while (in.read() >= 0) {
-                // its HELLO and its ERROR
+                // Skips the server's HELLO and ERROR.
             }
         } catch (SocketException reset) {
             assertThat(reset).hasMessageContaining("reset");

@@ -65,7 +65,7 @@ class BreakingLinksTest {
             outer.leadTo(PeerAddress.parse(middle.peerAddress()).port());
         }
 
-        /** A single transaction must show as a whole. */
+        /** A single transaction must become visible as a whole. */
         void awaitBacklog(Child receiver, Backlog backlog) throws IOException, InterruptedException {
             List<Value.Struct> rows = team.await(
                     receiver,

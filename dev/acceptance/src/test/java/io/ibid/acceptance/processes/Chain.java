@@ -40,7 +40,7 @@ final class Chain implements AutoCloseable {
         this(folder, collections, null);
     }
 
-    /** @param clock that the middle goes by; null: the machine's */
+    /** @param clock the clock of the middle peer, or null for the machine's */
     Chain(Path folder, List<String> collections, @Nullable WrongClock clock) throws IOException {
         this.folder = folder;
         this.collections = collections;
@@ -95,7 +95,7 @@ final class Chain implements AutoCloseable {
         return members[role.ordinal()];
     }
 
-    /** Of the process that plays this role now, or played it last. Any thread. */
+    /** Returns the endpoint of the process that has this role now, or had it last. Thread-safe. */
     Endpoint endpoint(Role role) {
         synchronized (endpoints) {
             return endpoints[role.ordinal()];
@@ -106,7 +106,7 @@ final class Chain implements AutoCloseable {
         return List.of(inner, outer);
     }
 
-    /** The cables that a member is at. */
+    /** Returns the cables that end at a member. */
     List<SlowCable> cables(Role role) {
         return switch (role) {
             case SERVER -> List.of(inner);
@@ -115,7 +115,7 @@ final class Chain implements AutoCloseable {
         };
     }
 
-    /** Waits until all three show the same documents of a collection, and gives them. */
+    /** Waits until all three show the same documents of a collection, and returns them. */
     Contents awaitAgreement(String collection) throws IOException, InterruptedException {
         Callable<String> differences = () -> {
             List<Contents> all = contents(collection);
@@ -139,7 +139,7 @@ final class Chain implements AutoCloseable {
         return all;
     }
 
-    /** What all processes said. */
+    /** Returns the logs of all processes. */
     String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (Child member : members) {

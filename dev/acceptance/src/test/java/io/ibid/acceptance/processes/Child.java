@@ -32,7 +32,7 @@ public final class Child implements AutoCloseable {
     private final Endpoint http;
     private final String peerAddress;
 
-    /** How a process ended, and what it said. */
+    /** The exit code and the output of a process. */
     public record Ended(int code, String out, String err) {}
 
     private Child(String name, Process process, Path log, String url, String peerAddress) {
@@ -52,24 +52,27 @@ public final class Child implements AutoCloseable {
         return start(name, folder, Map.of(), command -> {}, arguments);
     }
 
-    /** Likewise, with more environment variables. */
+    /** Starts a command that serves, with additional environment variables. */
     static Child start(String name, Path folder, Map<String, String> environment, String... arguments)
             throws IOException {
         return start(name, folder, environment, command -> {}, arguments);
     }
 
-    /** Likewise, for a process that cannot make a file longer than so many KiB: its disk is full when it tries. */
+    /**
+     * Starts a command that serves, in a process that cannot make a file longer than {@code fileKib}. Such a write
+     * fails as on a full disk.
+     */
     static Child startWithFullDisk(String name, Path folder, int fileKib, String... arguments) throws IOException {
         List<String> limited = List.of("bash", "-c", "ulimit -S -f \"$0\" && exec \"$@\"", String.valueOf(fileKib));
         return startWith(limited, name, folder, arguments);
     }
 
-    /** Likewise, through a command that prepares the process and then runs its arguments. */
+    /** Starts a command that serves, through a launcher that prepares the process and then runs its arguments. */
     static Child startWith(List<String> launcher, String name, Path folder, String... arguments) throws IOException {
         return start(name, folder, Map.of(), command -> command.addAll(0, launcher), arguments);
     }
 
-    /** Likewise, for a process that has another clock than the machine. */
+    /** Starts a command that serves, in a process whose clock differs from the machine's. */
     static Child startWithClock(String name, Path folder, WrongClock clock, String... arguments) throws IOException {
         return start(
                 name,
@@ -79,7 +82,7 @@ public final class Child implements AutoCloseable {
                 arguments);
     }
 
-    /** Likewise, on a host of a virtual network, where it may multicast on every interface. */
+    /** Starts a command that serves on a host of a virtual network, where it may multicast on every interface. */
     static Child startOn(VirtualNetwork.Host host, String classPath, String name, Path folder, String... arguments)
             throws IOException {
         return start(
@@ -93,9 +96,7 @@ public final class Child implements AutoCloseable {
                 arguments);
     }
 
-    /**
-     * Likewise, for an application among the tests' classes, with a small heap. It may discover peers on loopback only.
-     */
+    /** Starts an application from the tests' classes, with a small heap. It may discover peers on loopback only. */
     static Child startApp(
             List<String> launcher, String name, Path folder, Class<?> main, String classPath, String... arguments)
             throws IOException {
@@ -146,8 +147,8 @@ public final class Child implements AutoCloseable {
     }
 
     private static List<String> command(String... arguments) {
-        // Most need no collector with threads of its own. Servers have one, because it is them who must answer while
-        // others read much.
+        // Most processes need only the serial collector. Servers get G1, because they must keep responding during large
+        // reads.
         String collector = arguments[0].equals("serve") ? "-XX:+UseG1GC" : "-XX:+UseSerialGC";
         List<String> command = Launched.ibid("-Xmx256m", collector);
         command.addAll(List.of(arguments));
@@ -162,12 +163,12 @@ public final class Child implements AutoCloseable {
         return http;
     }
 
-    /** The root of its HTTP port, with a slash at the end. */
+    /** Returns the root URL of the process's HTTP port, with a slash at the end. */
     public URI url() {
         return http.uri("/");
     }
 
-    /** Where it listens for peers. */
+    /** Returns the address at which the process listens for peers. */
     public String peerAddress() {
         return peerAddress;
     }
@@ -180,17 +181,17 @@ public final class Child implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Everything it has written to stderr. */
+    /** Returns everything that the process has written to stderr. */
     public String log() throws IOException {
         return Files.readString(log);
     }
 
-    /** Waits until it has said this. */
+    /** Waits until the process has logged this text. */
     void awaitLog(String text) {
         Wait.explained(() -> name + " does not say " + text + ", but: " + log()).untilTrue(() -> log().contains(text));
     }
 
-    /** Stops the process in its tracks, at whatever it is doing. What it has sent is still delivered. */
+    /** Suspends the process at once. Bytes that it has sent are still delivered. */
     void freeze() throws IOException, InterruptedException {
         signal("STOP");
     }
@@ -212,7 +213,7 @@ public final class Child implements AutoCloseable {
         process.destroyForcibly().waitFor();
     }
 
-    /** Ends it as a user or a service manager would, with SIGTERM; gives its exit code. */
+    /** Stops the process with SIGTERM, as a user or a service manager would, and returns its exit code. */
     int terminate(Duration limit) throws IOException, InterruptedException {
         process.destroy();
         if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -9,13 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What one peer shows of a collection in one snapshot. Immutable. */
+/** The documents of a collection that one peer shows in one snapshot. Immutable. */
 final class Contents {
     private final SortedMap<String, String> documents = new TreeMap<>();
     private final SortedMap<String, Batch> batches = new TreeMap<>();
     private long counter;
 
-    /** How many documents of a batch are there, how many it has, and the least and greatest generation among them. */
+    /**
+     * The number of a batch's documents that are present, the batch's full size, and the lowest and highest generation
+     * among them.
+     */
     record Batch(long documents, long size, long oldest, long newest) {
         private Batch with(Batch other) {
             return new Batch(
@@ -58,7 +61,7 @@ final class Contents {
         return documents.size();
     }
 
-    /** Batches of which only a part is there. */
+    /** Returns the batches that are only partly present. */
     List<String> halves() {
         List<String> halves = new ArrayList<>();
         batches.forEach((name, batch) -> {
@@ -73,7 +76,7 @@ final class Contents {
         return documents.equals(other.documents);
     }
 
-    /** The first ids that one has and the other has not, or has differently. */
+    /** Returns the first ids whose documents differ between the two snapshots, or are absent from one. */
     String difference(Contents other) {
         SortedMap<String, String> mine = new TreeMap<>(documents);
         mine.entrySet().removeAll(other.documents.entrySet());

@@ -19,7 +19,9 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Files that a disk, or somebody, has changed: what is damaged is named, and what is not damaged is served. */
+/**
+ * Files that a disk or a person has corrupted: errors name the damaged data, and the undamaged data is still served.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)
@@ -66,7 +68,10 @@ class DamageTest {
         }
     }
 
-    /** Also to a remote peer that asks for what is damaged as well, and is told so. */
+    /**
+     * A remote peer receives the undamaged data even if it also subscribes to the damaged data, which is reported to
+     * it.
+     */
     private void peersGetWhatIsWhole(Child server, Path table) throws Exception {
         try (Child modest = peer("modest", server, "things");
                 Child greedy = peer("greedy", server, "damaged")) {
@@ -88,7 +93,7 @@ class DamageTest {
                 peers -> peers.contains("cannot"));
     }
 
-    /** The storage stops all writes when it comes upon the damage while it rewrites its files. */
+    /** The storage stops all writes if it finds the damage during a compaction. */
     private static void takesWritesOrSaysWhyNot(Child server, Path table) throws Exception {
         Endpoint.Reply insert =
                 server.http().execute("INSERT INTO things DOCUMENTS ({'new': true})", Value.Struct.EMPTY);
@@ -177,7 +182,7 @@ class DamageTest {
     private static void fill(OpenDatabase database, String collection) {
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < DOCUMENTS; i++) {
-            // Noise does not compress, so its characters stand in the file as they are.
+            // Noise does not compress, so its characters appear unchanged in the file.
             String noise = random.ints(2_000, 'A', 'z' + 1)
                     .filter(Character::isLetter)
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

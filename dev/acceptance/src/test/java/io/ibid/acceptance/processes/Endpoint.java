@@ -13,7 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The HTTP side of a process. Any thread. */
+/** The HTTP API of a process. Thread-safe. */
 final class Endpoint {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -30,7 +30,7 @@ final class Endpoint {
         this.client = client;
     }
 
-    /** An answer of any status. */
+    /** A response of any status. */
     record Reply(int status, String body) {
         Value.Struct json() {
             return (Value.Struct) Json.parse(body);

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links, disks and clocks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
+/**
+ * Links, disks and clocks fail while all peers write. Acknowledged writes survive, and all peers converge afterwards.
+ */
 @Tag("slow")
 class FaultsTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
@@ -28,7 +30,10 @@ class FaultsTest {
     /** Longer than a link may be silent. */
     private static final long FROZEN_MS = 14_000;
 
-    /** Between two writes. Troubles take seconds, in which writers at full speed leave other tests no processor. */
+    /**
+     * The longest pause between two writes. Faults last for seconds, in which writers at full speed would starve other
+     * tests of CPU.
+     */
     private static final long PAUSE_MS_MAX = Boolean.getBoolean("ibid.long") ? 6 : 80;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
@@ -104,7 +109,7 @@ class FaultsTest {
         return Duration.between(Instant.now(), now.plusSeconds(60)).toDays();
     }
 
-    /** What happens while the members of a chain write. */
+    /** A fault that happens while the members of a chain write. */
     private interface Trouble {
         void happen(Chain chain) throws Exception;
     }

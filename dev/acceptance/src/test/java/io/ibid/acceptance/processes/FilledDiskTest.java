@@ -26,7 +26,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Other programs have taken every byte of the disk, and take whatever becomes free. */
+/** Other programs have filled the disk, and also fill any space that becomes free. */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)
@@ -134,7 +134,7 @@ class FilledDiskTest {
         }
     }
 
-    /** The copy of an open, idle store is what a killed process leaves. */
+    /** Copies an open, idle store. The copy has the same state that a killed process leaves. */
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Looks at one peer again and again, through its death and from its first answer on, for a transaction of which only a
- * part is visible.
+ * Polls one peer for a transaction that is only partly visible. It polls until the peer is killed, and again from its
+ * first response after the restart.
  */
 final class HalfWatch {
     private static final long PAUSE_MS = 40;
@@ -43,12 +43,12 @@ final class HalfWatch {
         }
     }
 
-    /** How often it has looked. After the end. */
+    /** Returns the number of polls. Call it after the watch has ended. */
     int looks() {
         return looks.get();
     }
 
-    /** What it saw in part. After the end. */
+    /** Returns the transactions that were partly visible. Call it after the watch has ended. */
     List<String> halves() {
         return halves;
     }

@@ -45,7 +45,7 @@ class ImportOverHopsTest {
             }
             assertThat(importing.join().err()).isEmpty();
             assertThat(importing.join().out()).startsWith("imported 5,000 documents");
-            // What came in between was seen as well, else nothing was tested.
+            // The test must have seen intermediate states too, or it has checked nothing.
             assertThat(counts).hasSizeGreaterThan(2);
             assertThat(chain.awaitAgreement("imported").size()).isEqualTo(DOCUMENTS);
         }
@@ -68,7 +68,7 @@ class ImportOverHopsTest {
         }
     }
 
-    /** Looks whether every batch that is there is there as a whole; gives the number of documents. */
+    /** Checks that every visible batch is complete, and returns the number of documents. */
     private static int look(Endpoint endpoint) throws IOException {
         List<Value.Struct> rows =
                 endpoint.require("SELECT number FROM imported").items();

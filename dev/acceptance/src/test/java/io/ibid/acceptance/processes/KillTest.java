@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * {@code kill -9} of a server, a relay and a leaf while all three write and sync.
  *
- * <p>To know what was in flight when a process died, it is stopped first ({@code kill -STOP}, at a random moment) and
- * the cables are held: writes that wait for an answer now will never get it, and the bytes of a unit that are on a
- * cable now have been sent and never arrive. Only then it is killed; what it had in memory is as lost as if the two
- * signals were one. A moment at which nothing was under way does not count and the process continues.
+ * <p>To learn what was in flight when a process died, the test first suspends it at a random moment
+ * ({@code kill -STOP}) and holds the cables. Writes that now wait for a response will never get one, and the bytes of a
+ * unit that are on a cable now will never arrive. Only then is the process killed, so it loses its memory just as if it
+ * had been killed at once. If nothing was in flight, the moment does not count and the process resumes.
  */
 @Tag("slow")
 class KillTest {
@@ -40,7 +40,7 @@ class KillTest {
     @TempDir
     private Path folder;
 
-    /** What was in flight when a process was killed. */
+    /** The writes and bytes that were in flight when a process was killed. */
     private record Strike(int writes, long unitBytes, int tries) {}
 
     @Test
@@ -70,7 +70,7 @@ class KillTest {
                 round(chain, Role.values()[round % 3], collections.get(round), totals);
             }
             for (int round = 0; round < ROUNDS; round++) {
-                // What was whole after its round stays so through all later kills.
+                // Data that was complete after its round stays complete through all later kills.
                 assertThat(chain.awaitAgreement(collections.get(round)).size()).isEqualTo(totals.documents.get(round));
             }
         }
@@ -141,7 +141,7 @@ class KillTest {
                 .isGreaterThanOrEqualTo(strike.writes());
 
         chain.start(victim);
-        // Still cut off from the others, so that nobody gives it back what it lost.
+        // The victim is still cut off, so no other peer can restore data that it has lost.
         assertThat(losses(Contents.of(chain.endpoint(victim), collection), List.of(writers.get(victim.ordinal()))))
                 .as("what " + victim + " lost by itself, " + name)
                 .isEmpty();
@@ -206,7 +206,7 @@ class KillTest {
         return losses;
     }
 
-    /** What a run has done. */
+    /** The totals of a run. */
     private static final class Totals {
         private final List<Integer> documents = new ArrayList<>();
         private final List<Strike> strikes = new ArrayList<>();

@@ -133,7 +133,7 @@ class LargeChangeTest {
         }
     }
 
-    /** What a killed process has left on its disk. */
+    /** The state that a killed process has left on its disk. */
     private enum Left {
         NOTHING,
         HALF,

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An export of more than a server answers at once. */
+/** An export that is larger than the server's limit for one response. */
 @Tag("long")
 class LongExportTest {
     @TempDir

@@ -92,7 +92,7 @@ class NginxTest {
         }
     }
 
-    /** The file is larger than nginx accepts by default. The other side fetches it without being asked. */
+    /** The file is larger than nginx accepts by default. The other side fetches it automatically. */
     private void anAttachmentTravels(String from, String to, int number) throws Exception {
         byte[] content = new byte[2_000_000];
         new Random(number).nextBytes(content);

@@ -281,7 +281,7 @@ class ObjectStoreTest {
         return ((Value.Text) ((Value.Struct) Json.parse(response.body())).get("id")).value();
     }
 
-    /** Outlasts a failover, and the time until a server has fetched the content from a device. */
+    /** Waits long enough for a failover, and for a server to fetch the blob from a device. */
     private static void assertDownload(Child from, String id, int number) {
         HttpResponse<byte[]> download = Wait.explained(from::log)
                 .everyMs(100)

@@ -4,7 +4,10 @@ import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A server and a small peer as processes, with a cable between them; the peer wants the collection {@code things}. */
+/**
+ * A server and a small peer as processes, with a cable between them. The peer subscribes to the collection
+ * {@code things}.
+ */
 final class Pair implements AutoCloseable {
 
     private final SlowCable cable = new SlowCable("peer-server");
@@ -74,8 +77,7 @@ final class Pair implements AutoCloseable {
     }
 
     /**
-     * Shows that both processes serve, and that what is written at either reaches the other over the first and only
-     * session.
+     * Checks that both processes serve, and that a write at either reaches the other over their first and only session.
      */
     void proveLife() throws IOException, InterruptedException {
         String id = "proof-" + ++proofs;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Some orders of iteration are salted anew in each JVM, so a run that is repeated within one proves too little. */
+/** Some iteration orders are randomized for each JVM, so repeating a run within one JVM proves too little. */
 @Tag("slow")
 class ReplayTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 20 : 3;

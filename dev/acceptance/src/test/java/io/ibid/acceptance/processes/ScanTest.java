@@ -116,7 +116,7 @@ class ScanTest {
         return document.build();
     }
 
-    /** Reads a whole collection; gives the bytes of the answer. */
+    /** Reads a whole collection, and returns the size of the response in bytes. */
     private static long scan(Endpoint server) throws IOException, InterruptedException {
         String body = Json.write(Value.Struct.builder()
                 .put("statement", Value.of("SELECT * FROM items"))
@@ -136,7 +136,7 @@ class ScanTest {
                 }
             }
         }
-        // An answer that was interrupted would end elsewhere.
+        // A truncated response would end differently.
         assertThat(new String(last, StandardCharsets.UTF_8)).endsWith("}");
         return bytes;
     }

@@ -70,7 +70,7 @@ final class ShopChain implements AutoCloseable {
         return device;
     }
 
-    /** Splits the LAN into these devices and the others. Without any, it is whole. */
+    /** Partitions the LAN into these devices and the others. An empty collection heals the partition. */
     void split(Collection<ShopDevice> part) {
         for (ShopDevice device : devices) {
             device.reachOnly(devices.stream()
@@ -85,7 +85,7 @@ final class ShopChain implements AutoCloseable {
         split(List.of(device));
     }
 
-    /** Makes the LAN whole, and every uplink fast. */
+    /** Heals the LAN's partition, and makes every uplink fast. */
     void repair() {
         split(List.of());
         for (ShopDevice device : devices) {
@@ -129,7 +129,7 @@ final class ShopChain implements AutoCloseable {
         return JSON.readTree(body).get("items").valueStream().toList();
     }
 
-    /** The content that the server has for a token. */
+    /** Returns the blob that the server has for a token. */
     Optional<byte[]> download(JsonNode token) throws IOException, InterruptedException {
         String path = "api/v5/attachments/" + token.get("id").asText();
         HttpResponse<byte[]> response = client.send(
@@ -204,7 +204,7 @@ final class ShopChain implements AutoCloseable {
         awaitNone(what, () -> condition.call() ? List.of() : List.of("it is not so"));
     }
 
-    /** Waits until nothing is listed any more. A failure shows the list, and prints the state of each device. */
+    /** Waits until the list of obstacles is empty. A failure shows the list, and prints the state of each device. */
     void awaitNone(String what, Callable<? extends List<?>> obstacles) {
         Callable<String> state = () -> {
             printState();

@@ -123,7 +123,7 @@ final class ShopDayTest {
         kitchen = chain.device("kitchen", "kim", MENU, OPEN_ORDERS);
     }
 
-    /** Lasts for two renewals of the gateway's login, in which nobody may warn or have a finding. */
+    /** Lasts for two renewals of the gateway's login, during which no process may warn or have a finding. */
     private void workWithoutFaults() throws Exception {
         note("all is well");
         settle();
@@ -180,7 +180,7 @@ final class ShopDayTest {
         floor.takeAndKill(device, pick(shops(device)), day, Duration.of(random.nextInt(15_000), ChronoUnit.MICROS));
     }
 
-    /** What the devices have reported as synced must be there before any of them can send it again. */
+    /** Writes that the devices have reported as synced must be on the server before any device can send them again. */
     private void killTheServer() throws Exception {
         note("the server is killed");
         chain.server().kill();
@@ -198,8 +198,8 @@ final class ShopDayTest {
     }
 
     /**
-     * One step of work at a device. It takes as many random numbers whatever the device shows, so a seed repeats the
-     * later steps.
+     * Performs one step of work at a device. It draws the same count of random numbers whatever the device shows, so a
+     * seed repeats the later steps.
      */
     private void sell(ShopDevice device, boolean mayEvict) throws Exception {
         int step = random.nextInt(10);
@@ -338,7 +338,7 @@ final class ShopDayTest {
         }
     }
 
-    /** What a user has written offline is hidden from the next one, and holds back none of that user's writes. */
+    /** A user's offline writes are hidden from the next user, and hold back none of that user's writes. */
     private void theTabletChangesHands() throws Exception {
         String next = pick(TABLET_USERS.stream()
                 .filter(user -> !user.equals(tablet.user()))
@@ -379,7 +379,9 @@ final class ShopDayTest {
         maxRegainsTheSouth();
     }
 
-    /** The server refuses a southern line. It survives an EVICT by date, and arrives later unless it is given up. */
+    /**
+     * The server rejects a southern line. The line survives an EVICT by date, and arrives later unless it is given up.
+     */
     private void rightsAreNarrowedBeforeASaleHasArrived() throws Exception {
         boolean isGivenUp = random.nextBoolean();
         note("max loses the south, and his refused sale is " + (isGivenUp ? "given up" : "kept"));
@@ -403,7 +405,7 @@ final class ShopDayTest {
         maxRegainsTheSouth();
     }
 
-    /** His login is revoked, and the tablet gets the narrower one by itself. */
+    /** Max's login is revoked, and the tablet gets the narrower one automatically. */
     private void maxLosesTheSouth() throws Exception {
         chain.staff().grant("max", Rights.of(LONG_LOGIN, NORTH));
         chain.administer("revocations", "create", "--user", "max");
@@ -448,7 +450,7 @@ final class ShopDayTest {
         till.logIn(till.user());
     }
 
-    /** Nobody accepts the change, and the server's price returns when the till gives it up. */
+    /** No peer accepts the change, and the server's price returns when the till gives the change up. */
     private void aTillChangesTheMenu() throws Exception {
         String item = pick(List.copyOf(prices.keySet()));
         String where = " WHERE _id = '" + item + "'";
@@ -489,7 +491,7 @@ final class ShopDayTest {
                         .toList()));
     }
 
-    /** Some devices are offline, with sales and photos that nobody else has, and the others are sending theirs. */
+    /** Some devices are offline, with sales and photos that no other peer has, and the others are sending theirs. */
     private void evictTheDay() throws Exception {
         List<ShopDevice> offline = someDevices();
         note("day " + day + " is evicted, while " + offline + " have no uplink and are split off");

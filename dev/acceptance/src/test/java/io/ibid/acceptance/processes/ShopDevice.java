@@ -59,7 +59,7 @@ final class ShopDevice implements AutoCloseable {
         startWith(List.of());
     }
 
-    /** Likewise, through a command that prepares the process and then runs its arguments. */
+    /** Starts the device through a launcher that prepares the process and then runs its arguments. */
     void startWith(List<String> launcher) throws IOException {
         String[] arguments = {data().toString(), "https://127.0.0.1:" + relay.port(), ca.toString(), "" + lanPort};
         processes.add(Child.startApp(launcher, name, folder, ShopApp.class, classPath, arguments));

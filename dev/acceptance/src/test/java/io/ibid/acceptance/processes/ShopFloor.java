@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Writes orders on a chain's devices, notes each write in a {@link ShopModel}, and compares what the chain shows with
- * it.
+ * Writes orders on a chain's devices, records each write in a {@link ShopModel}, and compares the chain's data with the
+ * model.
  */
 final class ShopFloor {
     private final ShopChain chain;
@@ -122,7 +122,7 @@ final class ShopFloor {
                 .toList();
     }
 
-    /** The device shows only orders of these shops, and in them only what a device has written. */
+    /** Checks that the device shows only orders of these shops, and in them only values that a device has written. */
     void checkVisibility(ShopDevice device, List<String> shops) throws IOException {
         Map<OrderId, JsonNode> shown = orders(device);
         assertThat(shown.keySet())
@@ -132,8 +132,8 @@ final class ShopFloor {
     }
 
     /**
-     * The unconfirmed writes that their devices report as synced, by {@code whenSyncedToServer} or by the synced
-     * commit. That number says nothing about what another user has left on a device.
+     * Returns the unconfirmed writes that their devices report as synced, by {@code whenSyncedToServer} or by the
+     * synced commit. That number does not cover writes that another user has left on a device.
      */
     List<Write> reportedAsSynced() throws IOException {
         List<Write> reported = new ArrayList<>();
@@ -152,7 +152,7 @@ final class ShopFloor {
         return reported;
     }
 
-    /** The server has the writes now, with their photos. */
+    /** Checks that the server now has the writes, with their photos. */
     void confirm(List<Write> reported) throws Exception {
         assertThat(lackedByServer(reported))
                 .as("what was reported as synced, and is not on the server")
@@ -192,7 +192,7 @@ final class ShopFloor {
         return lacked;
     }
 
-    /** The server has exactly what the model says. */
+    /** Checks that the server's data equals the model. */
     void checkServer() throws Exception {
         assertThat(lackedByServer(model.writes())).as("what the server lacks").isEmpty();
         assertThat(model.invented(serverOrders()))

@@ -106,7 +106,7 @@ final class ShopModel {
                 .toList();
     }
 
-    /** The shown orders that have a field or a status which nobody has written. */
+    /** Returns the shown orders that have a field or a status which no device has written. */
     List<JsonNode> invented(Map<OrderId, JsonNode> shown) {
         return shown.values().stream().filter(order -> !isWritten(order)).toList();
     }

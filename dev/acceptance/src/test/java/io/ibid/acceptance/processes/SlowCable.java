@@ -7,13 +7,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A cable that takes its time and can hold what is on it: bytes that one end has sent and the other has not been given
- * are known, so a test can kill a peer exactly while a unit is in flight. Any thread.
+ * A proxy that delays bytes and can hold them back. It knows which bytes one end has sent and the other has not
+ * received, so a test can kill a peer exactly while a unit is in flight. Thread-safe.
  */
 final class SlowCable implements AutoCloseable {
     /**
-     * Greetings aside, everything but the content of a unit (CHUNK) takes a few bytes: ACK, CREDIT, PING, the closing
-     * CUT.
+     * Apart from the handshake, every frame but a unit's data (CHUNK) has only a few bytes: ACK, CREDIT, PING, the
+     * closing CUT.
      */
     private static final int CONTENT_BYTES_MIN = 512;
 
@@ -24,7 +24,7 @@ final class SlowCable implements AutoCloseable {
     private volatile boolean cut;
 
     /**
-     * Leads nowhere, and turns diallers away, until it {@link #leadTo leads} somewhere and is
+     * Creates a cable without a target. It rejects connections until it {@link #leadTo has one} and is
      * {@link #reconnect reconnected}.
      */
     SlowCable(String name) {
@@ -41,17 +41,17 @@ final class SlowCable implements AutoCloseable {
         return cable.address();
     }
 
-    /** Bytes of both directions since the start. */
+    /** Returns the bytes sent in both directions since the start. */
     long bytes() {
         return cable.bytes();
     }
 
-    /** From now on bytes arrive up to so many milliseconds late, each piece by its own chance. */
+    /** From now on, delays each piece of data by a random time up to the given maximum. */
     void delay(int delayMsMax) {
         this.delayMsMax = delayMsMax;
     }
 
-    /** Lets nothing through, and breaks nothing, until {@link #release}. */
+    /** Holds back all bytes, without closing any connection, until {@link #release}. */
     void hold() {
         held = true;
     }
@@ -60,7 +60,7 @@ final class SlowCable implements AutoCloseable {
         held = false;
     }
 
-    /** Bytes of units that were sent and not delivered. Exact while held. */
+    /** Returns the bytes of units that were sent and not delivered. The count is exact while the cable is held. */
     long contentUnderWay() {
         return contentUnderWay.get();
     }

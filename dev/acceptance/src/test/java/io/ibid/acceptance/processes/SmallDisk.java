@@ -49,7 +49,7 @@ final class SmallDisk implements AutoCloseable {
         return List.of(nsenter, "--target=" + holder.pid(), "--user", "--mount", "--preserve-credentials");
     }
 
-    /** Takes all space but so many bytes. */
+    /** Fills the disk until only {@code leftBytes} are free. */
     void fill(long leftBytes) throws IOException {
         byte[] page = new byte[4096];
         try (OutputStream filler = Files.newOutputStream(root.resolve("filler"))) {

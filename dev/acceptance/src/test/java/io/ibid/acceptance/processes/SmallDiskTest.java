@@ -219,7 +219,7 @@ class SmallDiskTest {
         }
     }
 
-    /** Behind a batch in the journal, which the commit must flush. */
+    /** The bulk write follows a batch in the journal, which its commit must flush. */
     private static boolean tryToPutInBulk(Storage storage, int number) {
         try {
             put(storage, 0);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a peer tells of its remote peers, while these come, fall behind and vanish. */
+/** The status that a peer reports for its remote peers, while they connect, fall behind and vanish. */
 @Tag("slow")
 class StatusTest {
     private static final String INFO = "SELECT * FROM system:data_sync_info";
@@ -31,7 +31,7 @@ class StatusTest {
             Child peer = team.peer("peer", "--connect", server.peerAddress());
             assertThat(team.await(peer, INFO, isStatus("Connected")).getFirst().get("is_ditto_server"))
                     .isEqualTo(Value.TRUE);
-            // What the device tells servers of itself is a commit, too, and comes a second after the connection.
+            // The device's report about itself is a commit too, and is written a second after the connection.
             team.await(peer, "SELECT _id FROM __small_peer_info", rows -> !rows.isEmpty());
 
             for (int i = 0; i < 3; i++) {
@@ -58,7 +58,7 @@ class StatusTest {
             Child server = team.server("server");
             SlowCable cable = team.cableTo(server);
             Child peer = team.peer("peer", "--connect", cable.address());
-            // What the device tells servers of itself must not be among what waits.
+            // The device's report about itself must not be among the pending changes.
             team.await(peer, "SELECT _id FROM __small_peer_info", rows -> !rows.isEmpty());
             long first = commit(peer, "INSERT INTO cars DOCUMENTS ({'_id': 'c1'})");
             team.await(peer, INFO, rows -> synced(rows) >= first);

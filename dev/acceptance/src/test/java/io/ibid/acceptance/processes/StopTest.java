@@ -46,12 +46,12 @@ class StopTest {
                 .map(writer -> Thread.ofPlatform().start(writer))
                 .toList();
         Wait.until(() -> writers.stream().allMatch(writer -> writer.acknowledged() > ACKNOWLEDGED_MIN));
-        // SIGKILL would give 137, a process that does not treat SIGTERM 143.
+        // SIGKILL would give 137, and a process that does not handle SIGTERM 143.
         assertThat(child.terminate(LIMIT)).as(child.log()).isZero();
         for (Thread thread : threads) {
             thread.join();
         }
-        // A client that comes in the last moment is turned away, and the web server says so in its own way.
+        // A client that connects at the last moment is rejected, and the web server logs that in its own way.
         assertThat(child.log().lines().filter(line -> line.contains("ERROR")))
                 .allMatch(line -> line.contains("Executor rejected handler for new connection"));
         assertThat(StoreFiles.logBytes(data)).as("bytes of the log to replay").isZero();
@@ -64,7 +64,7 @@ class StopTest {
         assertThat(contents.halves()).isEmpty();
     }
 
-    /** Read by this process. */
+    /** Opens the data folder in this process, and returns its documents. */
     private static Contents contents(Path data) throws IOException {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(data.resolve("demo"), "demo"));
                 Execution all = database.execute("SELECT * FROM things", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a running peer asks for is changed from outside, and only what it asks for comes. */
+/**
+ * The subscriptions of a running peer are changed from outside, and it receives only the documents that they select.
+ */
 @Tag("slow")
 class SubscriptionsTest {
     private static final int ORDERS = 400;
@@ -75,7 +77,7 @@ class SubscriptionsTest {
             peer.http().require("EVICT FROM orders WHERE day = 1");
             team.awaitCount(peer, "SELECT _id FROM orders", 40);
 
-            // A day has passed: stop asking for everything, drop what is old, ask for what is current.
+            // A day has passed: cancel the subscription to everything, evict old orders, and subscribe to current ones.
             peer.http().require("DELETE FROM system:sync_subscriptions WHERE query = 'SELECT * FROM `orders`'");
             peer.http().require("EVICT FROM orders WHERE day = 1");
             peer.http().require("INSERT INTO system:sync_subscriptions DOCUMENTS ({'query': '" + CURRENT + "'})");

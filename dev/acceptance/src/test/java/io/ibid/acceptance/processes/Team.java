@@ -77,7 +77,7 @@ final class Team implements AutoCloseable {
         return cable;
     }
 
-    /** Runs a command against a member, which must succeed; gives what it prints. */
+    /** Runs a command against a member, which must succeed, and returns its output. */
     String command(Child member, String command, String... more) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of("--url", member.http().uri("/").toString(), "--api-key", Child.API_KEY));
@@ -89,13 +89,13 @@ final class Team implements AutoCloseable {
         return ended.out();
     }
 
-    /** Waits until the rows of a query are as wanted, and gives them. */
+    /** Waits until the rows of a query satisfy the predicate, and returns them. */
     List<Value.Struct> await(Child member, String query, Predicate<List<Value.Struct>> wanted)
             throws IOException, InterruptedException {
         return await(member, query, wanted, Wait.LIMIT_MS);
     }
 
-    /** Likewise, for a test whose subject is the time. */
+    /** Waits for the rows with an explicit time limit, for tests of timing. */
     List<Value.Struct> await(Child member, String query, Predicate<List<Value.Struct>> wanted, long limitMs) {
         Callable<List<Value.Struct>> rows = () -> member.http().require(query).items();
         return Wait.explained(() -> query + " at " + member.name() + "\n" + logs())
@@ -103,12 +103,12 @@ final class Team implements AutoCloseable {
                 .untilValue(rows, wanted);
     }
 
-    /** Waits until a query finds so many rows. */
+    /** Waits until a query returns {@code count} rows. */
     void awaitCount(Child member, String query, int count) throws IOException, InterruptedException {
         await(member, query, rows -> rows.size() == count);
     }
 
-    /** What all processes have said since their last start. */
+    /** Returns the logs of all processes since their last start. */
     String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (Child member : members.values()) {
@@ -117,7 +117,7 @@ final class Team implements AutoCloseable {
         return logs.toString();
     }
 
-    /** The whole number at a path of a row, names separated by dots. */
+    /** Returns the integer at a dotted path of a row. */
     static long number(Value.Struct row, String path) {
         Value value = row;
         for (String name : path.split("\\.", -1)) {

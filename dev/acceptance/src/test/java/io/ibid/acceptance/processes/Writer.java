@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to one process without a pause until it is told to stop or the process is gone, and remembers what became of
- * each transaction: a batch of documents in one INSERT, one UPDATE over all documents of a batch, or the increment of a
- * counter that all writers share. After its thread has ended, {@link #losses} compares a peer's documents with what was
- * acknowledged.
+ * Writes to one process continuously until it is stopped or the process is gone, and records the outcome of each
+ * transaction. A transaction is a batch of documents in one INSERT, one UPDATE over all documents of a batch, or the
+ * increment of a counter that all writers share. After the writer's thread has ended, {@link #losses} compares a peer's
+ * documents with the acknowledged writes.
  */
 final class Writer implements Runnable {
     static final String COUNTER = "hits";
@@ -52,12 +52,12 @@ final class Writer implements Runnable {
         }
     }
 
-    /** @param name of no other writer */
+    /** @param name must be unique among the writers */
     Writer(String name, Endpoint endpoint, String collection, long seed) {
         this(name, endpoint, collection, seed, PAUSE_MS_MAX);
     }
 
-    /** One that takes more time between two transactions. */
+    /** Creates a writer with a longer pause between two transactions. */
     Writer(String name, Endpoint endpoint, String collection, long seed, long pauseMsMax) {
         this.pauseMsMax = pauseMsMax;
         this.name = name;
@@ -153,18 +153,21 @@ final class Writer implements Runnable {
                 .toString();
     }
 
-    /** Whether a write that began before this time waits for its answer. Any thread. */
+    /** Returns whether a write that began before this time still waits for its response. Thread-safe. */
     boolean isWaitingSince(long ns) {
         long began = beganNs;
         return began != 0 && began - ns < 0;
     }
 
-    /** Transactions that were acknowledged. Any thread. */
+    /** Returns the number of acknowledged transactions. Thread-safe. */
     int acknowledged() {
         return acknowledged.get();
     }
 
-    /** Transactions whose process died or stopped before it acknowledged them. After the end. */
+    /**
+     * Returns the number of transactions whose process died or stopped before it acknowledged them. Call it after the
+     * writer has ended.
+     */
     int doubtful() {
         return doubtful;
     }
@@ -178,8 +181,8 @@ final class Writer implements Runnable {
     }
 
     /**
-     * What of this writer's acknowledged work the documents lack, and what they hold in part or never should. After the
-     * end.
+     * Lists this writer's acknowledged writes that the documents lack, and the writes that they hold only in part or
+     * should not hold. Call it after the writer has ended.
      */
     List<String> losses(Contents contents) {
         List<String> losses = new ArrayList<>();
@@ -202,7 +205,7 @@ final class Writer implements Runnable {
         return losses;
     }
 
-    /** Who it is, and why it has ended. */
+    /** Returns the writer's name, and why it has ended. */
     @Override
     public String toString() {
         return name + ": " + (failure == null ? end : failure);

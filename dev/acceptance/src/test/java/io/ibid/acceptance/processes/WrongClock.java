@@ -10,13 +10,13 @@ import java.time.Duration;
 import javax.tools.ToolProvider;
 
 /**
- * A clock that is ahead by as much as a test says, at any time. No test may set the clock of the machine it runs on; so
- * the one class by which a process reads it is exchanged for this one there, and everything else is as users have it.
+ * A clock that a test can set ahead at any time. No test may set the machine's clock, so this class replaces the one
+ * class through which a process reads the time. The rest of the process is unchanged.
  */
 final class WrongClock {
     /**
-     * How far it is ahead stands where the process can read it whole at any moment: in the time of a file, counted from
-     * 1970.
+     * The offset is stored as a file's modification time, counted from 1970, because the process can read that
+     * atomically.
      */
     private static final String SOURCE = """
             package io.ibid.peer.runtime.thread;
@@ -52,7 +52,7 @@ final class WrongClock {
         }
     }
 
-    /** From now on it is so much ahead. */
+    /** Sets the clock ahead by this much from now on. */
     void jumpTo(Duration error) throws IOException {
         Files.setLastModifiedTime(ahead, FileTime.fromMillis(error.toMillis()));
     }

@@ -1,6 +1,6 @@
 /**
- * What only real processes show: {@code ibid} in child JVMs, driven over HTTP, joined by cables that count, slow down
- * and cut, and killed in the middle of everything.
+ * Tests that need real processes. They run {@code ibid} in child JVMs, drive it over HTTP, connect the processes
+ * through proxies that count, delay and cut traffic, and kill them at arbitrary moments.
  */
 @NullMarked
 package io.ibid.acceptance.processes;

@@ -58,7 +58,7 @@ final class Cabin implements AutoCloseable {
             ditto.store.execute("INSERT INTO orders DOCUMENTS (:orders)", Map.of("orders", orders));
         }
 
-        /** Counts from now on. */
+        /** Returns a counter of the connections that are made from now on. */
         AtomicInteger countConnections() {
             AtomicInteger count = new AtomicInteger();
             ditto.getPresence().setConnectionRequestHandler(request -> {
@@ -102,7 +102,7 @@ final class Cabin implements AutoCloseable {
         }
     }
 
-    /** With the shared key. A name that was used before opens the same data again. */
+    /** Opens a tablet with the shared key. A name that was used before opens the same data again. */
     Tablet tablet(String name, double metres) {
         return tablet(name, metres, new DittoConfig.Builder(DATABASE).smallPeersOnlyConnect(KEY));
     }

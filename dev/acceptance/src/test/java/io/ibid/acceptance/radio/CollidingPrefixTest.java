@@ -52,7 +52,7 @@ final class CollidingPrefixTest {
         return cabin.tablet(name, 0).start();
     }
 
-    /** Takes some thousand keys. */
+    /** Finds two keys with the same prefix, which takes a few thousand attempts. */
     private static List<KeyPair> findTwins() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a device without the key gets from simulated radios, and that its neighbours sync all the same. */
+/** The data that a device without the key receives from simulated radios. Its neighbours must sync despite it. */
 @Tag("slow")
 final class RadioStrangerTest {
     private Cabin cabin;

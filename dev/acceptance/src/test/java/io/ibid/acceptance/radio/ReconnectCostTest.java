@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ReconnectCostTest {
     /**
-     * It repeats, because the first sync may still be in flight, and a side that dials for the first time has no
-     * ticket.
+     * The test repeats the reconnect, because the first sync may still be in flight, and a side that dials for the
+     * first time has no ticket.
      */
     @Test
     void a_known_neighbour_delivers_an_order_for_under_2_kb_after_its_link_broke(@TempDir Path folder) {

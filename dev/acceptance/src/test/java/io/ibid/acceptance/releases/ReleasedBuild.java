@@ -42,7 +42,7 @@ public enum ReleasedBuild {
                     .with("JAVA_HOME", Command.JDK)
                     .output();
         }
-        // That prints the SDK's class path. The launcher keeps the command line's beside the jars.
+        // That command prints the SDK's class path. The launcher stores the command line's class path beside the jars.
         try (Stream<Path> builds = Files.list(checkout.resolve(".ibid/run"))) {
             return Files.readString(
                             builds.max(Comparator.naturalOrder()).orElseThrow().resolve("classpath"))

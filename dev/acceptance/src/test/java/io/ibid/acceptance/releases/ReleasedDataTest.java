@@ -39,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Today's commands give a release's own answers from everything that it has stored. {@code record.sh} makes and
- * describes the fixtures.
+ * The current commands return the same results as a release did, from all data that the release has stored.
+ * {@code record.sh} makes and describes the fixtures.
  */
 @Tag("slow")
 class ReleasedDataTest {
@@ -166,7 +166,7 @@ class ReleasedDataTest {
                 .contains("reader");
     }
 
-    /** Asks the recorded questions whose line matches. Commit ids may differ. */
+    /** Repeats the recorded requests whose line matches, and compares the responses. Commit ids may differ. */
     private void assertAnswers(Child server, String linePattern) throws Exception {
         List<String> lines = Files.readAllLines(fixture.resolve("answers.tsv")).stream()
                 .filter(line -> line.matches(linePattern))
@@ -210,7 +210,9 @@ class ReleasedDataTest {
         }
     }
 
-    /** The feed of a folder that was copied or restored sends this in place of its pending events. */
+    /**
+     * Waits for the requery event, which the feed of a copied or restored folder sends in place of its pending events.
+     */
     private void awaitRequeryOfACopy() {
         Wait.until(events::toString, received -> received.contains("requeryRequired"));
     }

@@ -1,4 +1,4 @@
-/** Tests that this version opens what a release has stored. */
+/** Tests that this version opens the data that a release has stored. */
 @NullMarked
 package io.ibid.acceptance.releases;
 

@@ -84,7 +84,7 @@ final class Workload {
         return content;
     }
 
-    /** Compares lookups, and a scan with seeks during which other things happen. */
+    /** Compares lookups, and a scan with seeks during which {@code meanwhile} runs. */
     void compare(Snapshot actual, Snapshot expected, Runnable meanwhile) {
         byte[] from = random.nextBoolean() ? new byte[0] : key();
         byte[] to = random.nextBoolean() ? null : key();

@@ -258,7 +258,7 @@ class ConcurrencyTableTest {
         assertThat(history.violations).isEmpty();
     }
 
-    /** The document in short; a husk is one that is hidden when husks are. */
+    /** Returns a short description of the document. A husk is a document that is not shown when husks are hidden. */
     static String describe(DocumentView shown) {
         if (!shown.visible(false)) {
             return ABSENT;

@@ -19,7 +19,7 @@ import org.robolectric.shadows.ShadowLooper
 import org.robolectric.shadows.ShadowNetwork
 import org.robolectric.shadows.ShadowWifiManager
 
-/** Plays the part of Android, and takes commands from stdin. It is a test only because Robolectric runs nothing else. */
+/** Simulates Android, and reads commands from stdin. It is a test only because Robolectric runs nothing else. */
 @RunWith(RobolectricTestRunner::class)
 @Config(application = ScriptedApplication::class, sdk = [26, 37])
 class PhoneProcess {

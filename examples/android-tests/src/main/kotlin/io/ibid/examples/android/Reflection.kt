@@ -17,7 +17,10 @@ sealed interface Payment
 @SerialName("cash")
 class Cash(val cents: Int) : Payment
 
-/** Uses what depends on a keep rule and is not part of the example: Jackson, a class that Ibid knows by name, and a sealed supertype. */
+/**
+ * Uses features that depend on a keep rule and are not part of the example: Jackson, a class that Ibid loads by name,
+ * and a sealed supertype.
+ */
 suspend fun useReflection(ditto: Ditto) = withContext(Dispatchers.IO) {
     val image = ditto.javaInstance.store.newAttachment("meow".byteInputStream(), emptyMap<String, String>())
     val arguments = mapOf("photo" to PhotoBean("cat", image))

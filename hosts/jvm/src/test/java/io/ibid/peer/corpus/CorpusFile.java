@@ -10,21 +10,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file of statements and what they answer. A line {@code == title} begins a chapter, which starts with an empty
- * database; {@code #} is a remark. A statement takes one or several lines, then come {@code ? } and arguments as JSON,
- * if there are any, and what is expected: {@code → } a row, or the id of a document that was written; {@code ✗ } code
- * and first line of an error; {@code ⚠ } a warning; {@code ∅} no row and no id.
+ * A file of statements and their expected results. A line {@code == title} begins a chapter, which starts with an empty
+ * database, and {@code #} begins a comment. A statement takes one or several lines. It is followed by {@code ? } and
+ * its arguments as JSON, if it has any, and then by the expected result: {@code → } a row, or the id of a document that
+ * was written; {@code ✗ } the code and first line of an error; {@code ⚠ } a warning; {@code ∅} no row and no id.
  */
 record CorpusFile(String name, List<Chapter> chapters) {
 
     record Chapter(String title, List<Case> cases) {}
 
-    /** One statement; line is where it begins. */
+    /** One statement, which begins at {@code line}. */
     record Case(int line, String statement, String arguments, List<String> expected) {}
 
     /**
-     * A resource, or the examples of a page of the documentation; a page of which sections stand alone has them as
-     * chapters.
+     * Reads a resource, or the examples of a page of the documentation. If a page's sections are independent, each
+     * becomes a chapter.
      */
     static CorpusFile read(String name) {
         return name.endsWith(".md")
@@ -32,7 +32,7 @@ record CorpusFile(String name, List<Chapter> chapters) {
                 : parse(name, text(name).lines().toList());
     }
 
-    /** Only the examples are left of the lines; the others are blank, so that an example keeps its number. */
+    /** Returns a page's lines with all but the examples blanked, so that each example keeps its line number. */
     private static List<String> page(String name) {
         List<String> lines = new ArrayList<>();
         boolean inExample = false;

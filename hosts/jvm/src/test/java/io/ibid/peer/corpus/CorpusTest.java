@@ -103,7 +103,10 @@ class CorpusTest {
         return answer;
     }
 
-    /** Whether the lines below the message show the place that it names: a part of the line, and a caret below. */
+    /**
+     * Returns whether the error message shows the position that it names: an excerpt of the line, with a caret below
+     * it.
+     */
     private static boolean pointsAtItsPlace(List<String> message, String statement) {
         Matcher place = PLACE.matcher(message.getFirst());
         if (!place.find()) {
@@ -122,7 +125,7 @@ class CorpusTest {
                 && pointed.isEmpty() == after.isEmpty();
     }
 
-    /** An id that was made here is not the same in any two runs. */
+    /** Masks generated ids, which differ from run to run. */
     private static String shown(Value id) {
         String json = Json.write(id);
         return GENERATED.matcher(json).matches() ? "\"generated\"" : json;

@@ -1,4 +1,4 @@
-/** The statements of the language with what they answer, run on an open database. */
+/** The statements of the language with their expected results, run on an open database. */
 @NullMarked
 package io.ibid.peer.corpus;
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Whatever a remote peer does, the peer keeps what is right, serves others, and says whom it cut and why. */
+/**
+ * Whatever a remote peer does, the local peer keeps its data correct, serves other peers, and reports which peer it
+ * disconnected and why.
+ */
 class HostilePeersTest {
     static final String DATABASE = "hostile";
     static final String COLLECTION = "c";
@@ -62,7 +65,7 @@ class HostilePeersTest {
         proveService();
     }
 
-    /** Whatever happened: the victim and its honest remote peer still sync, both ways. */
+    /** After any attack, the victim and its honest remote peer must still sync in both directions. */
     @AfterEach
     void proveServiceAndClose() {
         try {
@@ -97,7 +100,7 @@ class HostilePeersTest {
             assertThat(remote.await(Message.Ack.class).commit()).isEqualTo(1);
         }
         assertThat(ids()).contains("{\"_id\":\"now\"}").doesNotContain("{\"_id\":\"far\"}");
-        // What is written after it would win over everybody else for years.
+        // A write that followed the future timestamp would win over all other peers' writes for years.
         execute(victim, "UPDATE c SET v = 2 WHERE _id = 'now'");
         execute(honest, "UPDATE c SET v = 3 WHERE _id = 'proof-1'");
         Wait.until(() -> rows(victim, "SELECT v FROM c WHERE _id = 'proof-1'").equals(List.of("{\"v\":3}")));
@@ -340,7 +343,7 @@ class HostilePeersTest {
         }
     }
 
-    /** The remote peer hears why, and operators see whom and why. */
+    /** Checks that the remote peer is sent the reason, and that operators see the peer and the reason. */
     private void requireCut(HostileRemotePeer remote, FaultCode code, String why) throws IOException {
         Message.Fault fault = remote.await(Message.Fault.class);
         assertThat(fault.code()).isEqualTo(code);

@@ -32,7 +32,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A remote peer that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread.
+ * A remote peer that knows the protocol and sends any messages that a test chooses, over a socket. Confined to one
+ * thread.
  */
 final class HostileRemotePeer implements AutoCloseable {
 
@@ -48,7 +49,7 @@ final class HostileRemotePeer implements AutoCloseable {
     private final FrameWriter writer = new FrameWriter(hlc);
     private long lane;
 
-    /** @param number tells remote peers apart */
+    /** @param number distinguishes this remote peer from others */
     HostileRemotePeer(String address, int number) throws IOException {
         int colon = address.lastIndexOf(':');
         socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
@@ -65,7 +66,7 @@ final class HostileRemotePeer implements AutoCloseable {
         return PeerKey.of(key).toString();
     }
 
-    /** Greets as an honest peer would. */
+    /** Performs the handshake as an honest peer would. */
     HostileRemotePeer greet() throws IOException {
         say(new Message.Hello(
                 Message.Hello.PROTOCOL,
@@ -83,7 +84,7 @@ final class HostileRemotePeer implements AutoCloseable {
         return this;
     }
 
-    /** Greets, wants everything in the collection, and opens its own lane. */
+    /** Performs the handshake, subscribes to the whole collection, and opens its own lane. */
     HostileRemotePeer open() throws IOException {
         greet();
         Message.Query all = new Message.Query(
@@ -115,19 +116,19 @@ final class HostileRemotePeer implements AutoCloseable {
         }
     }
 
-    /** Sends one document's change as a piece of lane 0; gives its length. */
+    /** Sends one document's change as a piece of lane 0, and returns its length. */
     int entry(DocumentKey document, Delta delta) throws IOException {
         int length = writer.lane(0).append(document, delta);
         say(new Message.Chunk(0, ++lane, 1, Message.NO_TAGS, length, List.of()));
         return length;
     }
 
-    /** Closes what was sent so far into a unit. */
+    /** Sends a CUT, which closes the pieces sent so far into a unit. */
     void cut(long commit) throws IOException {
         say(new Message.Cut(commit, 7, 0, lane, 0, 1, 0, Message.NO_TAGS));
     }
 
-    /** The next message of a kind; others before it are kept for later. */
+    /** Returns the next message of a type. Messages that arrive before it are kept for later. */
     <M extends Message> M await(Class<M> kind) throws IOException {
         while (true) {
             for (Message earlier : heard) {
@@ -147,7 +148,7 @@ final class HostileRemotePeer implements AutoCloseable {
         }
     }
 
-    /** Waits until lane 0 may carry so many bytes in total, or the link has ended. */
+    /** Waits until lane 0 has credit for {@code total} bytes, or the link has ended. */
     void awaitCredit(long total) throws IOException {
         while (total > SyncThreshold.INITIAL_CREDIT_BYTES.value()
                 && heard.stream()
@@ -182,7 +183,7 @@ final class HostileRemotePeer implements AutoCloseable {
         return new DocumentKey(HostilePeersTest.COLLECTION, DocumentId.of(Value.of(id)));
     }
 
-    /** An actor of nobody else. */
+    /** Returns an actor that no other peer uses. */
     static Actor actor(int number) {
         byte[] bytes = new byte[Actor.LENGTH];
         bytes[0] = 1;

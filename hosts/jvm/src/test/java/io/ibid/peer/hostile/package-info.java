@@ -1,4 +1,4 @@
-/** Remote peers that break the rules, over real sockets: what they do to a peer that keeps them. */
+/** Tests of how a correct peer handles remote peers that violate the protocol, over real sockets. */
 @NullMarked
 package io.ibid.peer.hostile;
 

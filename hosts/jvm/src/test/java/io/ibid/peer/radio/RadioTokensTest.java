@@ -21,7 +21,8 @@ final class RadioTokensTest {
     private static final PeerKey SELF = PeerKey.parse("pkAq" + "Zx9".repeat(14));
 
     /**
-     * Computed from the description in the manual with Python's hmac. Released peers must go on recognizing each other.
+     * Computed from the description in the manual with Python's hmac. Released peers must continue to recognize each
+     * other.
      */
     private static final byte[] RECORDED = HexFormat.of().parseHex("01020304175662108cbd");
 

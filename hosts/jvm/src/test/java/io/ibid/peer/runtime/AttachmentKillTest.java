@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that takes attachments in, killed at any moment. */
+/** A process that stores attachments is killed at random moments. */
 @Tag("slow")
 final class AttachmentKillTest {
 
@@ -60,7 +60,7 @@ final class AttachmentKillTest {
         return bytes;
     }
 
-    /** The seeds and ids that the child said to be durable. */
+    /** Returns the seeds and ids that the child has reported as durable. */
     private List<String> takeInUntilKilled(int millis) throws IOException, InterruptedException {
         Process child = Command.java(Taker.class, "-XX:TieredStopAtLevel=1", "-Dibid.log=ERROR")
                 .arguments(folder)
@@ -85,7 +85,7 @@ final class AttachmentKillTest {
         return said;
     }
 
-    /** The child: takes in, and says so, until it is killed. */
+    /** The child process, which stores attachments and reports each one until it is killed. */
     static final class Taker {
         private Taker() {}
 

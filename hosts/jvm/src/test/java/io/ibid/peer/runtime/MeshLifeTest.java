@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * What simulation runs do, over sockets and on disk: peers that want everything, the documents of one tenant, or
- * nothing, write, delete and evict, keep things to themselves for a while, hang up, close and come back. Those that
- * want everything hold the mesh together, as only they pass everything on.
+ * The workload of a simulation run, on real sockets and disks. Peers subscribe to everything, to the documents of one
+ * tenant, or to nothing. They write, delete and evict, withhold their changes for a while, disconnect, close and
+ * reopen. The peers that subscribe to everything connect the mesh, because only they relay all documents.
  */
 @Tag("slow")
 class MeshLifeTest {
@@ -31,15 +31,15 @@ class MeshLifeTest {
     private final Logger log = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final List<MeshMember> mesh = new ArrayList<>();
-    /** Those that want everything. */
+    /** The peers that subscribe to everything. */
     private final List<MeshMember> core = new ArrayList<>();
-    /** Documents that nobody deletes or evicts. */
+    /** Documents that no peer deletes or evicts. */
     private final List<String> lasting = new ArrayList<>();
 
     @TempDir
     private Path folder;
 
-    /** Each says whom its scope keeps documents from. */
+    /** Each peer logs a warning about the remote peers from which its scope withholds documents. */
     @BeforeEach
     void be_quiet() {
         log.setLevel(Level.ERROR);
@@ -83,7 +83,10 @@ class MeshLifeTest {
                 .containsAll(lasting);
     }
 
-    /** Of ten peers six want everything, three have a tenant, and one wants nothing and writes documents of its own. */
+    /**
+     * Of ten peers, six subscribe to everything, three to one tenant, and one subscribes to nothing and writes
+     * documents of its own.
+     */
     private void join(String name, int role) {
         boolean isCore = role < 6;
         List<MeshMember> remotePeers = new ArrayList<>();
@@ -146,7 +149,10 @@ class MeshLifeTest {
                         List::isEmpty);
     }
 
-    /** Whether it shows just what others have of its documents, and of what everybody keeps to himself only its own. */
+    /**
+     * Returns whether the member shows the same versions of its documents as the others, and only its own part of the
+     * private collection.
+     */
     private boolean isContent(MeshMember member) {
         MeshMember other = core.get(member == core.getFirst() ? 1 : 0);
         return member.rows("SELECT * FROM c ORDER BY _id")

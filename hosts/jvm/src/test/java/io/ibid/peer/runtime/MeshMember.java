@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An app of a mesh. Each time it opens its folder it listens on another port, and says anew what it wants, what it
- * keeps to itself and whom it calls. One thread.
+ * An app in a mesh. Each time it opens its folder, it listens on another port, and sets its subscriptions, its sync
+ * scopes and its remote peers again. Confined to one thread.
  */
 final class MeshMember {
-    /** Everybody keeps this collection to himself. */
+    /** A collection that no peer shares. */
     static final String DIARY = "diary";
 
     private static final List<String> LISTEN = List.of("127.0.0.1:0");
@@ -30,9 +30,9 @@ final class MeshMember {
     private @Nullable OpenDatabase database;
 
     /**
-     * @param prefix what the ids of the documents begin with that it deals with
-     * @param isSubscriber whether it wants them from others too; else nobody else writes them
-     * @param remotePeers whom it calls
+     * @param prefix the prefix of the ids of the documents that this member uses
+     * @param isSubscriber whether it subscribes to those documents; if not, no other peer writes them
+     * @param remotePeers the members that it dials
      */
     MeshMember(String name, Path folder, String prefix, boolean isSubscriber, List<MeshMember> remotePeers) {
         this.name = name;
@@ -75,7 +75,7 @@ final class MeshMember {
         }
     }
 
-    /** Calls its remote peers where they are to be found now; whom it does not call any more, it hangs up on. */
+    /** Dials the remote peers at their current addresses, and disconnects from those that it no longer dials. */
     void call() {
         if (database != null) {
             database.sync().change(LISTEN, addresses(), failure -> {
@@ -91,7 +91,7 @@ final class MeshMember {
                 .toList();
     }
 
-    /** Hangs up on all that it has called, or calls them again. */
+    /** Disconnects from all peers that this member has dialled, or dials them again. */
     void silence(boolean isSilentNow) {
         isSilent = isSilentNow;
         call();
@@ -101,7 +101,7 @@ final class MeshMember {
         return isSilent;
     }
 
-    /** Keeps to itself what it writes from now on, or shares that too. */
+    /** Withholds this member's writes from now on, or shares them again. */
     void keep(boolean isSecretiveNow) {
         isSecretive = isSecretiveNow;
         restrict();

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many peers in one process, over sockets: a ring with chords, so that every change has many ways. */
+/** Many peers in one process, over sockets. They form a ring with chords, so that every change has many routes. */
 @Tag("slow")
 class MeshOverTcpTest {
     private static final long SEED =

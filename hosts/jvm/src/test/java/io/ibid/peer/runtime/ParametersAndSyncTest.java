@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That the parameters about what comes from remote peers do what they say. */
+/** The parameters that govern data from remote peers have their documented effects. */
 class ParametersAndSyncTest {
     private static final String LOOPBACK = "127.0.0.1:0";
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** That the parameters do what they say, on an open database. */
+/** The parameters have their documented effects on an open database. */
 class ParametersInForceTest {
     private OpenDatabase database = open(new TreeMap<>());
 

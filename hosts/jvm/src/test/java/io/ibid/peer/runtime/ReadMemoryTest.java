@@ -21,7 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an open database keeps of statements and requests, and what observers do when memory is taken. */
+/**
+ * The memory that an open database keeps for statements and requests, and how observers behave when memory runs out.
+ */
 class ReadMemoryTest {
     private final OpenDatabase database =
             OpenDatabase.open(DatabaseOptions.peer(null, "t").under(Map.of()));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the system collections show of the statements that run and ran. */
+/** The running and completed statements that the system collections show. */
 class RequestsTest {
     private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
 

@@ -85,7 +85,7 @@ class ScopesOverTcpTest {
         Wait.until(() -> has(server, "for_servers", "old"));
         Wait.until(() -> has(neighbour, "for_peers", "old"));
         Wait.until(() -> has(farServer, "for_peers", "old"));
-        // Every remote peer says that it has everything that it may have: nothing is still on its way.
+        // Every remote peer has confirmed all that it may receive, so nothing is still in flight.
         Wait.until(this::isConfirmed);
         assertThat(collections(server)).containsExactly("for_all", "for_servers");
         assertThat(collections(neighbour)).containsExactly("for_all", "for_peers");

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Statements that wait behind each other for the lock to write: whoever has it runs them, and still each is its
- * caller's own. A transaction that holds the lock makes them wait, in an order that the test knows.
+ * Statements that queue for the write lock. The thread that holds the lock runs them, and each caller still gets its
+ * own outcome. A transaction that holds the lock makes them wait, in an order that the test knows.
  */
 class SharedWritesTest {
     private static final int CALLERS = 12;
@@ -183,7 +183,7 @@ class SharedWritesTest {
         return OpenDatabase.open(DatabaseOptions.peer(folder.resolve("first"), "test"));
     }
 
-    /** Keeps the lock, with one document written, until {@code mayEnd}. */
+    /** Holds the write lock, with one document written, until {@code mayEnd}. */
     private Caller hold(OpenDatabase database) throws InterruptedException {
         CountDownLatch holds = new CountDownLatch(1);
         Caller holder = new Caller(() -> database.transaction(scope -> {
@@ -207,7 +207,7 @@ class SharedWritesTest {
         }
     }
 
-    /** Starts a caller and waits until it waits. */
+    /** Starts a caller, and waits until it is blocked. */
     private Caller enqueue(Call call) throws InterruptedException {
         Caller caller = new Caller(call);
         callers.add(caller);

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Transactions over two collections travel over two hops of real TCP, source ── relay ── far end, and nobody ever sees
- * one in part.
+ * Transactions over two collections travel over two hops of real TCP, source ── relay ── far end, and no reader ever
+ * sees one in part.
  *
- * <p>Every transaction inserts orders and their lines and moves a counter document on in both collections. Observers of
- * either collection, at the relay and at the far end, look inside their callbacks at the other one.
+ * <p>Every transaction inserts orders and their lines, and advances a counter document in both collections. At the
+ * relay and at the far end, an observer of each collection reads the other collection inside its callback.
  */
 @Tag("slow")
 class TransactionsOverHopsTest {
@@ -66,7 +66,7 @@ class TransactionsOverHopsTest {
             }
             assertThat(parts).isEmpty();
             for (Witness witness : witnesses) {
-                // Not only before and after: states in between were seen, or nothing was tested.
+                // The observer must have seen intermediate states, or the test has checked nothing.
                 assertThat(witness.states.get()).isGreaterThan(5);
                 witness.close();
             }
@@ -132,8 +132,7 @@ class TransactionsOverHopsTest {
     }
 
     /**
-     * The documents of each transaction that one result of a collection shows, and how far its counter document has
-     * moved.
+     * The documents of each transaction that one result of a collection shows, and the value of its counter document.
      */
     private record Shown(SortedMap<Long, Integer> documents, long moved) {
         static Shown of(Execution execution) {

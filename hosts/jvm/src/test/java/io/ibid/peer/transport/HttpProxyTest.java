@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a forward proxy gets to see. {@code ForwardProxyTest} syncs through one. */
+/** The data that a forward proxy can see. {@code ForwardProxyTest} syncs through one. */
 class HttpProxyTest {
     @Test
     void plain_requests_are_forwarded_and_a_refused_tunnel_is_named() throws IOException {

@@ -33,8 +33,7 @@ public final class MockIdentityService implements AutoCloseable {
     }
 
     /**
-     * From now on every login succeeds with a new credential for this peer, which is told that it lasts so many
-     * seconds.
+     * From now on, every login succeeds with a new credential for this peer, whose stated lifetime is {@code seconds}.
      */
     void accept(String peerKey, Grant grant, long seconds) {
         http.responses = path -> {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom a peer accepts on its TCP links, and with which role. */
+/** The remote peers that a peer accepts on its TCP links, and their roles. */
 @Tag("slow")
 class PeerIdentityTest {
     private static final List<String> ANY_PORT = List.of("127.0.0.1:0");

@@ -102,7 +102,7 @@ final class RelayChain implements Clock, Timers {
         final SideChannel.Handler handler;
         /** Every frame that the local peer has sent. */
         final List<byte[]> sent = new ArrayList<>();
-        /** What the remote peer gets in place of a frame. */
+        /** Replaces a frame by the frames that the remote peer receives. */
         Function<byte[], List<byte[]>> tamper = List::of;
 
         int bulkAllowance = Integer.MAX_VALUE;
@@ -238,7 +238,7 @@ final class RelayChain implements Clock, Timers {
         run();
     }
 
-    /** Sends a request, runs until nothing moves, and returns what cancels the request. */
+    /** Sends a request, runs until the peers are idle, and returns an action that cancels the request. */
     Runnable send() {
         RemoteRequest request = new RemoteRequest(STATEMENT, false, Value.Struct.EMPTY);
         RemoteQueries.Limits limits = new RemoteQueries.Limits(90_000, bytes -> true);

@@ -54,7 +54,7 @@ class TransportTest {
         loop.shutdownNow();
     }
 
-    /** Writes down what it is told. */
+    /** Records the callbacks that it receives. */
     private static final class Recorder implements Link.Handler, Links.Dialler {
         final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
         final BlockingQueue<String> ends = new LinkedBlockingQueue<>();
@@ -182,7 +182,7 @@ class TransportTest {
             pair.accepted().send(frame(500_000, false), true);
             pair.accepted().close("enough");
             pair.accepted().send(frame(10, false), true);
-            // What the remote peer still sends must not reset the connection under the last frames.
+            // Bytes that the remote peer still sends must not reset the connection before the last frames have arrived.
             pair.dialled().send(frame(900_000, false), true);
         });
         assertThat(next(pair.dialling().frames)).hasSize(500_000);

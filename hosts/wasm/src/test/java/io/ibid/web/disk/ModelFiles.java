@@ -53,14 +53,14 @@ public final class ModelFiles implements HostFiles {
         return files.values().stream().mapToLong(ModelFile::length).sum();
     }
 
-    /** What the next process would find if the power failed now. These files are not affected. */
+    /** Returns the files that the next process would find if the power failed now. These files are not affected. */
     public ModelFiles afterPowerCut(Random random) {
         ModelFiles next = new ModelFiles();
         files.forEach((name, file) -> next.file(name).set(file.afterPowerCut(random)));
         return next;
     }
 
-    /** Likewise if only the process ended, which loses nothing that it has written. */
+    /** Returns the files that the next process would find after a kill, which loses no written data. */
     public ModelFiles afterKill() {
         ModelFiles next = new ModelFiles();
         files.forEach((name, file) -> next.file(name).set(file.cached.clone()));

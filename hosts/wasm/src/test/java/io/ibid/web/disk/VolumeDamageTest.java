@@ -56,7 +56,7 @@ class VolumeDamageTest {
                 .reply();
     }
 
-    /** Reads each of them. */
+    /** Reads every order, and returns their number. */
     private int countOrders(TestEngine engine) {
         Value.Struct reply = (Value.Struct) execute(engine, "SELECT COUNT(*) AS n FROM orders WHERE text > ''");
         ByteReader rows = new ByteReader(((Value.Binary) reply.get("rows")).bytes());

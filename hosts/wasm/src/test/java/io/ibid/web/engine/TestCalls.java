@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Plays the pages of one {@link Calls}. */
+/** Simulates the pages of one {@link Calls}. */
 public final class TestCalls {
     public static final String CLIENT = "page";
 
@@ -50,7 +50,7 @@ public final class TestCalls {
         host.settle();
     }
 
-    /** A call, and what has come back. */
+    /** A call, and the messages that it has received. */
     public final class Sent {
         private final String client;
         private final long id;

@@ -65,7 +65,7 @@ final class ProbeClasses {
         }
     }
 
-    /** Also makes what is private to a package public, for the dispatcher. */
+    /** Also makes package-private members public, for the dispatcher. */
     private final class Rewriter extends ClassVisitor {
         private final Predicate<String> isObserved;
         private String owner = "";

@@ -12,9 +12,9 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.GeneratorAdapter;
 
 /**
- * Rewrites a method of a test to write a {@link Transcript}: of what it asserts on, and of the strings, bytes and
- * values that the core returns to it. AssertJ cannot be compiled to Wasm, so its calls go. The original test checks on
- * the JVM that those values are right.
+ * Rewrites a test method so that it writes a {@link Transcript} of the values that it asserts on, and of the strings,
+ * bytes and values that the core returns to it. AssertJ cannot be compiled to Wasm, so its calls are removed. The
+ * original test checks on the JVM that those values are right.
  */
 final class Recording extends GeneratorAdapter {
     private static final String TRANSCRIPT = Type.getInternalName(Transcript.class);

@@ -15,8 +15,8 @@ import io.ibid.web.disk.ModelFiles;
 import org.junit.jupiter.api.Test;
 
 /**
- * A page ends without closing its database, and the next one lists as undelivered all that no stored acknowledgement
- * covers.
+ * A page ends without closing its database, and the next page lists as undelivered every write that no stored
+ * acknowledgement covers.
  */
 class StoredProgressTest {
     private static final RemotePeer SERVER = new RemotePeer(

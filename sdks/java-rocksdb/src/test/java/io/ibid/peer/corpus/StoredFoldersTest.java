@@ -42,9 +42,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Folders that earlier versions have left, each with what it answered then. Every later version must open them, answer
- * the same, and continue writing and syncing. A fixture is never changed; {@link FolderFixture} makes those of a new
- * release.
+ * Folders that earlier versions have left, each with the query results of that time. Every later version must open
+ * them, return the same results, and continue writing and syncing. A fixture is never changed; {@link FolderFixture}
+ * makes those of a new release.
  *
  * <p>An unpacked folder is a copy, so the store treats it as restored from a backup.
  */

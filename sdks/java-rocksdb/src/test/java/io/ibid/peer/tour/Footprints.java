@@ -19,7 +19,7 @@ public final class Footprints {
 
     private Footprints() {}
 
-    /** Watches all methods of that name; before {@link #install}. */
+    /** Watches all methods of that name. Call it before {@link #install}. */
     static void watch(String className, String method) {
         WATCHED.computeIfAbsent(className, unused -> new TreeSet<>()).add(method);
     }
@@ -61,7 +61,7 @@ public final class Footprints {
         LEFT.add(step);
     }
 
-    /** What the rewritten methods begin with. */
+    /** The code that each rewritten method runs first. */
     static final class OnEnter {
         private OnEnter() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes the write that docs/internals/tour.md describes, and holds each of its stops against the code. */
+/** Makes the write that docs/internals/tour.md describes, and checks each stop of the tour against the code. */
 @Tag("slow")
 class TourTest {
     private static final Path TOUR = Path.of("../..", "docs", "internals", "tour.md");
@@ -70,7 +70,7 @@ class TourTest {
             });
             here.sync().start(List.of("127.0.0.1:0"), List.of());
             there.sync().start(List.of(), here.sync().listening());
-            // Let the two greet each other: a unit that goes through says that the session is established.
+            // Waits for the handshake: a delivered unit proves that the session is established.
             long before = insert(here, "before");
             assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             Wait.until(() -> arrived.getCount() < 2);

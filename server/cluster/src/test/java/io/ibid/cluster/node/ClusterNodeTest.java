@@ -219,7 +219,7 @@ class ClusterNodeTest {
         return ((Value.Text) node.json("POST", "/shop/api/v5/keys", body).get("key")).value();
     }
 
-    /** What a device gets with a login at this server. */
+    /** Returns the discovery secrets that a device gets with a login at this server. */
     private static List<SecretKey> discoverySecrets(Node node) throws IOException {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             PeerCredential login = (PeerCredential) device.sync()

@@ -277,7 +277,7 @@ class LostRecordsTest {
         }
     }
 
-    /** As a power cut does that comes before the broker's fsync. */
+    /** Truncates the log, as a power cut before the broker's fsync does. */
     private void truncateLog(String database, long bytes) throws IOException {
         Path segment = segment(database);
         kafka.kill();

@@ -232,8 +232,8 @@ class DatabaseObjectsTest {
     }
 
     /**
-     * Whether a file of the server has the beginning of a content. One that vanishes during the search counts as having
-     * it.
+     * Returns whether a file of the server contains the beginning of a blob. A file that vanishes during the search
+     * counts as a match.
      */
     private static boolean holds(Replicas.Server server, byte[] content) {
         String sample = new String(content, 0, 64, StandardCharsets.ISO_8859_1);

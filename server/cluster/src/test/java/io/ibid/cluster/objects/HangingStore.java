@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A folder on a mount that can hang. No interrupt ends a call then. */
+/** A folder on a mount that can hang. A hanging call ignores interrupts. */
 final class HangingStore implements ObjectStore {
     final AtomicInteger hungCalls = new AtomicInteger();
 

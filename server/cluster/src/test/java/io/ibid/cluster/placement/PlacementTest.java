@@ -83,7 +83,7 @@ class PlacementTest {
         }
     }
 
-    /** Rebalances until nobody resigns, while resignations end at random, and returns their number. */
+    /** Rebalances until no server resigns, while resignations end at random, and returns their number. */
     private static int settle(List<Map<String, Role>> servers, Random random) {
         int resignations = 0;
         while (true) {

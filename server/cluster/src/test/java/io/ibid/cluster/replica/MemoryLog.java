@@ -41,9 +41,9 @@ final class MemoryLog {
     final class Client implements ReplicationLog {
         volatile boolean appends = true;
         volatile boolean reads = true;
-        /** What a deposed broker reports as the end. */
+        /** The end offset that a deposed broker reports. */
         volatile long staleEnd = Long.MAX_VALUE;
-        /** What it has tried to append, as text. */
+        /** The records that this client has tried to append, as text. */
         final Queue<String> sent = new ConcurrentLinkedQueue<>();
 
         private volatile long appendedEnd;

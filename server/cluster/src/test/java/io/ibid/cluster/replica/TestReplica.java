@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A replica of the database {@code app}, with what its listener has heard. */
+/** A replica of the database {@code app}, with the events that its listener has received. */
 final class TestReplica implements Replica.Listener, AutoCloseable {
 
     private static final Value.Struct KEYS = ReplicaFolder.newKeyFiles("app");
@@ -60,7 +60,7 @@ final class TestReplica implements Replica.Listener, AutoCloseable {
         return Objects.requireNonNull(database);
     }
 
-    /** Waits until the listener has heard of a state. */
+    /** Waits until the listener has been notified of a state. */
     ReplicaStatus await(ReplicaStatus.State state) {
         await(() -> reported == state && replica.status().state() == state);
         return replica.status();

@@ -34,7 +34,7 @@ class HostRoutingTest {
         return post(server, host, "/api/v5/databases", "{\"id\":\"" + id + "\"}");
     }
 
-    /** The id of the database, or the status of the refusal. */
+    /** Returns the id of the database, or the status of the rejection. */
     private static String reached(RealServer server, String host) throws IOException {
         String response = send(server, host, "GET /api/v5/whoami", "\r\n");
         return response.replaceFirst(

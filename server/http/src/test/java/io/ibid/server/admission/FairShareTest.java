@@ -20,7 +20,7 @@ final class FairShareTest {
         return new Client(database, name, Client.Kind.RESTRICTED);
     }
 
-    /** Takes one unit after the other until the share refuses. */
+    /** Acquires one unit after another until the share rejects the client. */
     private List<Lease> takeAll(Client client, long databaseMax) {
         List<Lease> taken = new ArrayList<>();
         for (FairShare.Claim next = share.newClaim(client, databaseMax);

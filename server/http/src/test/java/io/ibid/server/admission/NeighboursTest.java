@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One credential takes all that it can get, while another tenant, another shop and the operator use the server. */
+/**
+ * One credential uses all the resources that it can get, while another tenant, another shop and the operator use the
+ * server.
+ */
 @Tag("slow")
 public final class NeighboursTest {
     private static final String ANNOUNCE = "Expect: 100-continue\r\nContent-Length: ";
@@ -65,7 +68,7 @@ public final class NeighboursTest {
         server.close();
     }
 
-    /** Opens requests that stay open until one is refused with 429, and returns their number. */
+    /** Opens requests that stay open until one is rejected with 429, and returns their number. */
     private int takeAll(Callable<RawConnection> request) throws Exception {
         for (int count = 0; count < 100; count++) {
             held.add(request.call());

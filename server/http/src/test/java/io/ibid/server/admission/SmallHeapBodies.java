@@ -75,7 +75,7 @@ final class SmallHeapBodies {
         assertAccepted(json(INSERT, "[", i -> order(i), 50_000, "]"));
         assertAccepted(json(INSERT, "{\"readings\":[", i -> "" + i, 500_000, "]}"));
 
-        // These fit the limit, and would take several times as much on their way.
+        // These bodies fit the limit, but would need several times as much memory while they are processed.
         assertFails(json(INSERT, "{", i -> "\"" + i + "\":null", 550_000, "}"), "exceeds limit");
         String deep = "{\"e\":{}," + "\"a\":{".repeat(50);
         assertFails(json(INSERT, deep, i -> "\"" + i + "\":0", 400_000, "}".repeat(51)), "the limit is 8388608");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uploads and downloads of attachments. Contents are strings of one character a byte. */
+/** Uploads and downloads of attachments. Blobs are written as strings with one character for each byte. */
 public class AttachmentUploadTest {
     private static final String BYTES = "application/octet-stream";
     private static final String FORM = "multipart/form-data; boundary=\"b0undary\"";

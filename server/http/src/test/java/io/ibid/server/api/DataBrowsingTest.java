@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a data browser needs of DQL: keyset paging, and conflicts with their authors. */
+/** The features of DQL that a data browser needs: keyset paging, and conflicts with their authors. */
 class DataBrowsingTest {
     private static RealServer server;
 

@@ -70,7 +70,7 @@ final class LongAnswerTest {
         try (Socket socket = send("ROWS 3500 1000")) {
             InputStream in = socket.getInputStream();
             assertThat((char) in.read()).isEqualTo('H');
-            // There is one thread only; it has to be free although the answer has not been read.
+            // There is only one thread, and it must be free although the response has not been read.
             assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
             assertThat(server.database.open).hasValue(0);
             assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).endsWith("\"totalWarningsCount\":0}");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server asks two devices over real sockets. */
+/** A server sends remote queries to two devices over real sockets. */
 final class RemoteExecuteTest {
     @TempDir
     Path directory;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What keys with roles and permissions get from the routes for attachments and presence. */
+/** The responses that keys with roles and permissions get from the routes for attachments and presence. */
 class RestrictedKeyTest {
     private static RealServer server;
     private static String north;

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** An HTTP service on loopback that plays a webhook or an issuer. */
+/** An HTTP service on loopback that mocks a webhook or an issuer. */
 final class FakeProvider implements AutoCloseable {
     static final Duration TIMEOUT = Wait.LIMIT;
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the guide's patterns. A comment names who runs the statements below it, and what they bring. */
+/**
+ * Runs the guide's patterns. A comment in a pattern names the user who runs the statements below it, and their results.
+ */
 @Tag("slow")
 final class PermissionPatternsTest {
     private static final Pattern STEP = Pattern.compile(

@@ -109,8 +109,7 @@ final class QuietDevicesTest {
     }
 
     /**
-     * Waits until the devices have logged in so many more times each, and returns the findings that there were
-     * meanwhile.
+     * Waits until each device has renewed its login {@code renewals} times, and returns the findings of that period.
      */
     private List<String> findingsDuringRenewals(List<OpenDatabase> peers, int renewals) throws InterruptedException {
         List<String> seen = new ArrayList<>();

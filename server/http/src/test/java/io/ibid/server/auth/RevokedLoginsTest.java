@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom a revocation reaches, and when. A webhook and an issuer both have a user "ann". */
+/** The logins that a revocation affects, and when. A webhook and an issuer both have a user "ann". */
 @Tag("slow")
 final class RevokedLoginsTest {
     private final FakeProvider webhook = new FakeProvider();

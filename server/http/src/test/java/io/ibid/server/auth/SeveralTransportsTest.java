@@ -178,7 +178,7 @@ final class SeveralTransportsTest {
                 .isZero();
     }
 
-    /** A listener beyond loopback refuses the login in the same way as this one, which demands another token. */
+    /** A listener beyond loopback rejects the login in the same way as this one, which demands another token. */
     @Test
     void where_the_login_is_refused_a_web_socket_admits_only_the_shared_key() throws Exception {
         OpenDatabase till = closing(OpenDatabase.open(
@@ -207,7 +207,7 @@ final class SeveralTransportsTest {
                 folder.resolve("server"),
                 options -> options.tls(new TlsChoice.LoopbackOnly())
                         .providers(List.of(service.webhook(FakeProvider.TIMEOUT)))));
-        // The others log in through a door that closes, and so have no internet afterwards.
+        // The others log in through a port forwarder that then closes, so they have no internet afterwards.
         Accessor accessor = closing(new Accessor(server.http.port()));
         Ditto carrier = device("carrier", "north", server.http.port(), service);
         Ditto till = device("till", "north", accessor.port(), service);
@@ -280,7 +280,7 @@ final class SeveralTransportsTest {
             });
         }
 
-        /** The task ends with an exception when the door closes. */
+        /** Runs a task, which ends with an exception when the forwarder closes. */
         private static void run(Callable<Long> task) {
             Thread.ofVirtual().start(new FutureTask<>(task));
         }

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The query editor highlights and completes from lists of its own, which must name what the engine knows. */
+/** The query editor highlights and completes from its own word lists, which must match the engine's vocabulary. */
 class ConsoleVocabularyTest {
     private static List<String> listed(String name) throws IOException {
         try (InputStream in = ConsoleVocabularyTest.class.getResourceAsStream("query/words.js")) {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares texts, and contacts nothing. */
+/** Only compares strings, and makes no connection. */
 class FeedHostsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -58,7 +58,7 @@ final class FakeCluster implements AutoCloseable {
     final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** Of the databases that are opened from now on. */
+    /** The shared key of the databases that are opened from now on. */
     volatile @Nullable SharedKey sharedKey;
 
     FakeCluster(Path data) {
@@ -66,7 +66,7 @@ final class FakeCluster implements AutoCloseable {
         ids.add("demo");
     }
 
-    /** Time limits under which nothing gives up because this machine is busy. */
+    /** Returns time limits that are long enough for a busy machine. */
     static Tuning patient() {
         return Tuning.production()
                 .with(LEADER_WAIT_MS, 60_000)
@@ -120,7 +120,7 @@ final class FakeCluster implements AutoCloseable {
         Server server;
         volatile Member member;
 
-        /** Whom this server takes for the leader of everything, if it is mistaken. */
+        /** The server that this one wrongly believes to lead all databases, or null. */
         volatile @Nullable Node believedLeader;
 
         volatile String release = Release.VERSION;
@@ -254,7 +254,7 @@ final class FakeCluster implements AutoCloseable {
             return nodes.stream().map(this::addressOf).toList();
         }
 
-        /** The newest server leads it. */
+        /** Creates a database that the newest server leads. */
         @Override
         public boolean create(String databaseId) {
             boolean isNew = ids.add(databaseId);

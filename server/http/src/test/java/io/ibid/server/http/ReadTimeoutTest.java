@@ -90,7 +90,7 @@ public final class ReadTimeoutTest {
         try (Socket socket = send(part)) {
             InputStream in = socket.getInputStream();
             while (in.read() >= 0) {
-                // What is asked of no known path is answered before its body has come.
+                // A request for an unknown path gets its response before its body has arrived.
             }
         }
         assertThat(server.database.executed).hasValue(0);

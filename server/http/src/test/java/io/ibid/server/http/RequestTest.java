@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is wrong with a request before any statement runs. */
+/** The errors of a request that are detected before any statement runs. */
 final class RequestTest {
     private static final String PATH = "/api/v5/store/execute";
     private static final String BODY = "{\"statement\":\"ROWS 0 0\"}";
@@ -221,7 +221,10 @@ final class RequestTest {
                 .contains("\"code\":\"http/bad-request\"", "HTTP/1.0 is not supported");
     }
 
-    /** Else a proxy that takes the other end for the right one lets one client speak for the next. */
+    /**
+     * Otherwise a proxy that sees another end of the request would let one client smuggle a request into the next
+     * client's.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

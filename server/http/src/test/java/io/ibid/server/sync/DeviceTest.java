@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a device keeps of its login, and what a server learns of the device. */
+/** The parts of a login that a device stores, and the information that a server receives about the device. */
 @Tag("slow")
 class DeviceTest {
     private static final String KEY = "a key for these tests";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FileSweepTest {
     private enum Harm {
         FLIPPED,
-        /** One flipped bit may be corrected, and these many are not. */
+        /** Many flipped bits. A single one may be corrected, but these are not. */
         GARBLED,
         TRUNCATED,
         REMOVED,

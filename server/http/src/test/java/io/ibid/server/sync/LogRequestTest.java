@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server asks a device for its log, and somebody reads it at the server. */
+/** A server requests a device's log, and a client reads the log at the server. */
 @Tag("slow")
 class LogRequestTest {
     private static final String KEY = "a key for these tests";
@@ -131,7 +131,7 @@ class LogRequestTest {
         });
     }
 
-    /** What the server knows of the request, as soon as it is answered. */
+    /** Returns the server's record of the request, as soon as the device has responded. */
     private Value.Struct answer(String peer, String time) throws Exception {
         Value.Struct[] found = new Value.Struct[1];
         Wait.until(() -> {
@@ -162,7 +162,7 @@ class LogRequestTest {
         }
     }
 
-    /** The lines that somebody gets who asks the server for the attachment. */
+    /** Downloads the attachment from the server, and returns its lines. */
     private List<String> read(Value.Struct answer) throws Exception {
         Value.Struct token = (Value.Struct) answer.get("logs");
         String id = ((Value.Text) token.get("id")).value();

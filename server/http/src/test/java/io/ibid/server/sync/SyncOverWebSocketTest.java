@@ -168,7 +168,10 @@ class SyncOverWebSocketTest {
                 .hasMessage("a peer that logged in as a device announced itself as a server");
     }
 
-    /** The thread in which the web server reads a connection; ends when the test says so, or when it is interrupted. */
+    /**
+     * Starts a thread like the one in which the web server reads a connection. It ends when the latch opens, or when it
+     * is interrupted.
+     */
     private static Thread reading(SyncSocket socket, CountDownLatch end) throws InterruptedException {
         WsSession connection = (WsSession) Proxy.newProxyInstance(
                 WsSession.class.getClassLoader(), new Class<?>[] {WsSession.class}, (proxy, method, arguments) -> {
@@ -265,7 +268,7 @@ class SyncOverWebSocketTest {
         return answer.statusCode() + " " + answer.body();
     }
 
-    /** Somebody else's program at the WebSocket. */
+    /** A WebSocket client that is not an Ibid peer. */
     private static final class Stranger implements WebSocket.Listener {
         final CompletableFuture<String> ended = new CompletableFuture<>();
 

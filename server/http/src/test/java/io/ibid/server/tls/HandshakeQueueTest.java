@@ -17,7 +17,7 @@ public class HandshakeQueueTest {
     private final CompletableFuture<Void> mayLeave = new CompletableFuture<>();
     private final List<String> turns = new CopyOnWriteArrayList<>();
 
-    /** The first connection keeps its turn until {@link #mayLeave}. */
+    /** The first connection keeps its slot until {@link #mayLeave}. */
     private final HandshakeQueue blocked = new HandshakeQueue(() -> {
         turns.add(Thread.currentThread().getName());
         isOccupied.complete(null);

@@ -294,7 +294,7 @@ class JournalTest {
         }
     }
 
-    /** Returns a folder with so many entries of less than a block, each synced by itself. */
+    /** Returns a folder with {@code count} entries of less than a block, each with an fsync of its own. */
     private static PowerCutFolder groups(int count, long fileBytes) throws IOException {
         PowerCutFolder folder = new PowerCutFolder(new Random(1));
         TestOwner owner = new TestOwner(folder, fileBytes);

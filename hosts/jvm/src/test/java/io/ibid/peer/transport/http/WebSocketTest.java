@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** The client against a server that the test plays byte by byte. */
+/** Tests the client against a server that the test scripts byte by byte. */
 class WebSocketTest {
     private final WebClient client = new WebClient();
 

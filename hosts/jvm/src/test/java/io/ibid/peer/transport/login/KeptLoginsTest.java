@@ -81,7 +81,7 @@ class KeptLoginsTest {
         return Objects.requireNonNull(open().all().get(SERVER));
     }
 
-    /** The test cannot set the machine's clock, so the true time is what differs from it. */
+    /** The test cannot set the machine's clock, so it shifts the true time instead. */
     @ParameterizedTest
     @ValueSource(longs = {2, 20_000, -2, -20_000})
     void a_device_that_starts_with_a_wrong_date_is_logged_in_after_the_correction(long daysBehind) {

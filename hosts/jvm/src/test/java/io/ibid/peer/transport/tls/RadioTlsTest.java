@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cost of a radio link's handshake, and what holds when it resumes a session. */
+/** The cost of a radio link's handshake, and the guarantees of a resumed session. */
 @Tag("slow")
 class RadioTlsTest {
     /** No handshake with certificates is this short. */

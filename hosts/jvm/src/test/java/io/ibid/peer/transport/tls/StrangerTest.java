@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who is shown a listener's certificate. */
+/** The dialers to which a listener shows its certificate. */
 @Tag("slow")
 class StrangerTest {
     private final Authorities server = newServer();

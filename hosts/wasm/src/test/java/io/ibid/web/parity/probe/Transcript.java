@@ -79,7 +79,7 @@ public final class Transcript {
     }
 
     /**
-     * Leaves out what Java does not specify: the order of hash tables, the JDK's messages, and the text of arbitrary
+     * Omits details that Java does not specify: the order of hash tables, the JDK's messages, and the text of arbitrary
      * objects.
      */
     private static String describe(Object observed) {

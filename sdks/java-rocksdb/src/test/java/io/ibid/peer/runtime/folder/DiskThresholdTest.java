@@ -179,7 +179,10 @@ class DiskThresholdTest {
         }
     }
 
-    /** Copies until no background work has changed the directory meanwhile: then the copy is what a kill leaves. */
+    /**
+     * Copies the directory until no background work has changed it meanwhile. The copy then equals the state after a
+     * kill.
+     */
     private static void copyAtRest(Path directory, Path to) throws IOException {
         while (!tryCopy(directory, to)) {
             FileTree.delete(to);

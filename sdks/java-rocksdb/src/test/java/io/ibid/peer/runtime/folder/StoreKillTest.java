@@ -43,7 +43,7 @@ final class StoreKillTest {
     @TempDir
     Path folder;
 
-    /** A folder to kill a process in, and how often. */
+    /** A kind of folder in which a process is killed, and the number of kills. */
     enum Setup {
         ROCKSDB(StoreKind.ROCKSDB, 60),
         SORTED_FILES(StoreKind.SORTED_FILES, 100),

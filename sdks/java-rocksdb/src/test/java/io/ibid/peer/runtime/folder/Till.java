@@ -124,7 +124,7 @@ final class Till implements AutoCloseable {
         return files(".table", ".sst");
     }
 
-    /** Flips one bit of each of so many bytes. */
+    /** Flips one bit in each of {@code bytes} bytes. */
     static void flip(Path file, long at, int bytes) throws IOException {
         try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
             for (long position = at; position < Math.min(at + bytes, content.length()); position++) {
