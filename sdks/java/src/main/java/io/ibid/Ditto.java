@@ -167,7 +167,7 @@ public final class Ditto implements DittoResource {
         return diskUsage;
     }
 
-    /** Returns the API that controls what this device reports to servers about itself. */
+    /** Returns the API that controls this device's reports about itself to servers. */
     public DittoSmallPeerInfo getSmallPeerInfo() {
         return smallPeerInfo;
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An attachment's token, as an application passes it to the SDK. */
 public record Token(AttachmentId id, long length, Value.Struct metadata) {
-    /** Null if the value is no token. Its {@code metadata} may be missing. */
+    /** Parses a token, whose {@code metadata} may be missing. Returns null if the value is not a token. */
     public static @Nullable Token parse(Value value) {
         if (value instanceof Value.Struct fields
                 && fields.get("id") instanceof Value.Text(String text)

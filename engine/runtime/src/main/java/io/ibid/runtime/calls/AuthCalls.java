@@ -27,7 +27,7 @@ final class AuthCalls {
     private Value shownStatus = Value.NULL;
     private Timers.Timer statusCheck = () -> {};
 
-    /** @param stopSync stops sync for all clients, and tells them */
+    /** @param stopSync stops sync for all clients, and notifies them */
     AuthCalls(Logins logins, ServerAddress server, Timers timers, Failover failover, Runnable stopSync) {
         this.logins = logins;
         this.server = server;

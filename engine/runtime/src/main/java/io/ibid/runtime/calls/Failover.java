@@ -66,7 +66,7 @@ public interface Failover {
         return false;
     }
 
-    /** @param hasQueuedCalls tells for each client whether it has statements that have not finished */
+    /** @param hasQueuedCalls returns whether a client has statements that have not finished */
     default void onDisconnect(Predicate<String> hasQueuedCalls) {}
 
     /** Returns how long a start of sync waits for the subscriptions of the other clients. */

@@ -122,10 +122,10 @@ final class TransactionCalls {
     }
 
     /**
-     * Notes a write that the callback of a transaction has made beside that transaction. The write runs afterwards, unless
-     * the callback seems to await it. In that case its call fails.
+     * Records a write that the callback of a transaction has made outside that transaction. The write runs afterwards,
+     * unless the callback seems to await it. In that case its call fails.
      *
-     * @return tells whether the call has failed. The write must ask before it runs
+     * @return a supplier of whether the call has failed. The write must check it before it runs
      */
     BooleanSupplier guardNesting(Call call) {
         LockRequest holder = call.flag("isNested") ? lockOf(call.client()) : null;

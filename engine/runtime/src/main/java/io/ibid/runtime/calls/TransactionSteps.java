@@ -5,7 +5,9 @@ import java.util.Queue;
 
 /** Runs the steps of one open transaction one after another, although some of them leave the loop. Loop only. */
 final class TransactionSteps {
-    /** Must run its argument on the loop when it has ended. The step that ends the transaction never does. */
+    /**
+     * One step. It must run its argument on the loop when it has ended, except for the step that ends the transaction.
+     */
     interface Step {
         void start(Runnable ended);
     }

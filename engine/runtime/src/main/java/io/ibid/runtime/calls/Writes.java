@@ -43,7 +43,7 @@ final class Writes {
     void submit(Call call, Function<Head, Prepared> decide, Outcome outcome) {
         Value.Struct earlier = failover.earlierReply(call);
         if (earlier != null && isDurable(Replies.commitOf(earlier))) {
-            // This needs no lock, which a database with a failed disk would refuse.
+            // Sending the stored reply needs no write lock, which a database with a failed disk would not grant.
             Replies.send(call, earlier);
             outcome.ended(null);
         } else {

@@ -6,7 +6,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 public final class Excerpt {
     private Excerpt() {}
 
-    /** The text, or its beginning and three dots. Never ends inside a surrogate pair. */
+    /** Returns the string, or its beginning and three dots. The excerpt never ends inside a surrogate pair. */
     public static String of(String text) {
         if (!LOG_EXCERPT_CHARS.isExceededBy(text.length())) {
             return text;

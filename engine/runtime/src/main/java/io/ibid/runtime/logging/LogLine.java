@@ -18,8 +18,8 @@ public record LogLine(
     public static final String COLLECTION = "logs";
 
     /**
-     * Such as {@code 2026-01-31T09:05:00.000120+00:00}. A {@code DateTimeFormatter} would add the JDK's calendars to
-     * the Wasm.
+     * Returns the time, such as {@code 2026-01-31T09:05:00.000120+00:00}. A {@code DateTimeFormatter} would add the
+     * JDK's calendars to the Wasm.
      */
     private String timestamp() {
         String offset = time.getOffset().getTotalSeconds() == 0
@@ -44,7 +44,7 @@ public record LogLine(
         };
     }
 
-    /** For people: one line, and the stack of a failure below it. */
+    /** Formats the line for people: one line, followed by the stack trace of a failure. */
     public String text() {
         return timestamp() + " " + levelName() + " " + target + ": " + messageWithFailure();
     }
@@ -53,7 +53,7 @@ public record LogLine(
         return failure == null ? message : message + System.lineSeparator() + stack(failure);
     }
 
-    /** For programs: an object on one line, with the line's end. */
+    /** Formats the line for programs: a JSON object on one line, including the line break. */
     public String json() {
         StringBuilder out = new StringBuilder(160);
         out.append("{\"time\":");

@@ -16,7 +16,10 @@ public interface ExpirationHandler {
     /** Returns the handler's name in the log. */
     String name();
 
-    /** Returns what the handler's language calls the result that it must complete, such as "promise". */
+    /**
+     * Returns the name, such as "promise", that the handler's language has for the result that the handler must
+     * complete.
+     */
     String resultName();
 
     /** Returns the client that has registered the handler, where a database has several. */

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logins of a device at one moment, for any thread. The database has been told of every login in a view, so a link
- * that shows one never carries the former user's work. Whether a login is valid is decided by the clock at each call.
+ * The logins of a device at one moment, for any thread. The database has received every login in a view, so a link that
+ * presents one never carries the former user's work. Each call checks the clock to decide whether a login is valid.
  */
 public final class LoginView {
     /** The view of a device that knows no server. */

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A login or logout that the database was told of, and whether it has taken effect. Loop only, except for
+ * A login or logout that was passed to the database, and whether it has taken effect. Loop only, except for
  * {@link #userInEffect(String)}.
  */
 final class PublishedLogin {

@@ -83,8 +83,8 @@ public record ServerLogin(
     }
 
     /**
-     * Returns what remains when the server rejects the token: the part that does not depend on the previous CA, or else
-     * the same login as an expired one.
+     * Returns the login that remains when the server rejects the token: the part that does not depend on the previous
+     * CA, or else the same login as an expired one.
      */
     public ServerLogin rejected() {
         LoginCredential successor = certified == null ? null : certified.successor();

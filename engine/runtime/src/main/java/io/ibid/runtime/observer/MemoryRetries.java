@@ -7,8 +7,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Repeats the queries of observers that other work has left without memory. Nobody would call such an observer again
- * before its data changes. The queries retry one at a time, so that they do not keep crowding each other out.
+ * Retries the queries of observers that ran out of memory because of other work. Otherwise such an observer would not
+ * be called again before its data changes. The queries retry one at a time, so that they do not keep taking each
+ * other's memory.
  */
 final class MemoryRetries {
     /** The mean delay. It varies, because the databases of a process share their memory too. */

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The collection {@code system:peers}: the peers that this one can reach, with what they have reported about
- * themselves.
+ * The collection {@code system:peers}: the peers that this one can reach, with the information that they have reported
+ * about themselves.
  */
 public record ReachablePeers(Database database) implements SystemCollection {
     /** Pairs of field names: in {@code system:peers}, and in the document that a device writes about itself. */
@@ -38,7 +38,7 @@ public record ReachablePeers(Database database) implements SystemCollection {
         return RemoteQuery.PEERS;
     }
 
-    /** The connected peers in the order in which they connected, and then those behind relays. */
+    /** Returns the connected peers in the order in which they connected, and then those behind relays. */
     @Override
     public List<Value.Struct> rows() {
         PresenceGraph graph = database.presence().graph();

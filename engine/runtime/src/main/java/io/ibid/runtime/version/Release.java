@@ -5,23 +5,25 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** What this software is. */
+/** The version and the commit of this build. */
 public final class Release {
-    /** Its version. */
+    /** The version of this build. */
     public static final String VERSION = "0.4.0";
 
     private static final String UNKNOWN = "unknown";
 
     private Release() {}
 
-    /** Whether a remote peer or server reports a version before 0.3.0. Release 0.2.0 reports itself as 0.1.0. */
+    /**
+     * Returns whether a remote peer or server reports a version before 0.3.0. Release 0.2.0 reports itself as 0.1.0.
+     */
     public static boolean isBefore030(String reported) {
         return reported.startsWith("0.1.") || reported.startsWith("0.2.");
     }
 
     /**
-     * The commit that it was built from, as 40 hexadecimal digits; {@code unknown} when that was no checkout of its
-     * repository.
+     * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown} if it was not built from a checkout
+     * of the repository.
      */
     public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {

@@ -58,7 +58,7 @@ public final class DiskQuotaControl {
         return quota.rejections();
     }
 
-    /** Measures, and starts a compaction if deleted data may be in the way. */
+    /** Measures the usage, and starts a compaction if deleted data may be using up the quota. */
     public synchronized void refresh() {
         measure();
         if (quota.needsCompaction()) {

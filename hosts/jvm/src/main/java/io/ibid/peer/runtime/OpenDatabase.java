@@ -204,7 +204,7 @@ public final class OpenDatabase implements AutoCloseable {
                 MdnsDiscovery::start);
     }
 
-    /** A server's reserve is only for its next opening. */
+    /** Keeps the reserve file filled. A server uses its reserve only for its next opening. */
     private void keepReserve() {
         ReserveFile file = directory.reserve();
         if (file != null) {
@@ -248,7 +248,7 @@ public final class OpenDatabase implements AutoCloseable {
         return engine;
     }
 
-    /** What this database was opened with. */
+    /** Returns the options with which this database was opened. */
     public DatabaseOptions options() {
         return options;
     }
@@ -265,7 +265,10 @@ public final class OpenDatabase implements AutoCloseable {
         return statements.execute(text, arguments, how);
     }
 
-    /** Runs one statement and reads its result. If that meets damage, it runs again after the device's salvage. */
+    /**
+     * Runs one statement and reads its result. If that finds damage, the statement runs again after the device's
+     * salvage.
+     */
     public <T> T execute(String text, Value.Struct arguments, ExecuteOptions how, Function<Execution, T> reader) {
         return statements.repeatAfterSalvage(() -> {
             try (Execution execution = execute(text, arguments, how)) {
@@ -293,7 +296,7 @@ public final class OpenDatabase implements AutoCloseable {
      * its statements become durable and visible together, or not at all when the callback throws. Read-only
      * transactions run concurrently, on the newest published snapshot.
      *
-     * @return what the callback returned, and the commit: its own, or the newest one when nothing changed
+     * @return the callback's value, and the transaction's commit, or the newest commit if nothing changed
      * @throws IbidException {@code query/execution} at once, when the calling thread is in the callback of a read-write
      *     transaction
      */
@@ -302,8 +305,8 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     /**
-     * Whether the calling thread works for the callback of a read-write transaction. Its calls that need the write lock
-     * are rejected.
+     * Returns whether the calling thread works for the callback of a read-write transaction. Its calls that need the
+     * write lock are rejected.
      */
     public boolean isPartOfTransaction() {
         return statements.isPartOfTransaction();
@@ -343,28 +346,34 @@ public final class OpenDatabase implements AutoCloseable {
         return subscribe(text, arguments, database.settings().options());
     }
 
-    /** As {@link #subscribe(String, Value.Struct)}, bound with these options instead of what the parameters say. */
+    /**
+     * As {@link #subscribe(String, Value.Struct)}, but binds the query with these options instead of the system
+     * parameters.
+     */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions how) {
         checkOpen();
         return engine.subscribe(text, arguments, how);
     }
 
-    /** Ports, addresses and logins; starts and stops sync. */
+    /** Returns the control that starts and stops sync, and manages ports, addresses and logins. */
     public SyncControl sync() {
         return sync;
     }
 
-    /** The presence graph, and what this device announces about itself. */
+    /** Returns the mesh, which has the presence graph and this device's description of itself. */
     public Mesh mesh() {
         return engine.mesh();
     }
 
-    /** The values that concurrent writes have left in one field, the winner first; empty when there is none. */
+    /**
+     * Returns the values that concurrent writes have left in one field, the winner first. The list is empty if the
+     * field has no value.
+     */
     public List<Value> siblings(DocumentKey document, io.ibid.core.value.Path field) {
         return statements.siblings(document, field);
     }
 
-    /** Remote queries to the devices that this peer can reach. */
+    /** Returns the client for remote queries to the devices that this peer can reach. */
     public RemoteQueryClient remoteQueries() {
         return remoteQueries;
     }
@@ -373,22 +382,28 @@ public final class OpenDatabase implements AutoCloseable {
         return new ReachablePeers(database);
     }
 
-    /** The contents of attachments. */
+    /** Returns the store of the attachments' blobs. */
     public AttachmentStore attachments() {
         return attachments;
     }
 
-    /** What this node keeps besides documents, such as API keys. It is durable, in backups, and never synced. */
+    /**
+     * Returns the state that this node keeps besides documents, such as API keys. That state is durable, is included in
+     * backups, and is never synced.
+     */
     public BlockingLocalState localState() {
         return localState;
     }
 
-    /** The definitions and outboxes of change feeds. A server delivers their events. */
+    /** Returns the definitions and outboxes of change feeds. A server delivers their events. */
     public FeedStore feeds() {
         return feeds;
     }
 
-    /** Only its methods for any thread may be called; {@link #revoke} adds one. */
+    /**
+     * Returns the revocations. Callers may use only the methods that allow any thread; {@link #revoke} adds a
+     * revocation.
+     */
     public Revocations revocations() {
         return database.revocations();
     }
@@ -400,36 +415,36 @@ public final class OpenDatabase implements AutoCloseable {
         localState.awaitDurable(done -> database.revocations().add(revocation, done));
     }
 
-    /** The database as it is now, held for a backup until the caller closes it. */
+    /** Returns a snapshot of the database for a backup. The caller closes it. */
     public BackupSource backupSource() {
         return backups.open();
     }
 
     /**
-     * Empties {@code recent_errors} in {@code system:system_info}. They are those of the process, and may concern its
-     * other databases.
+     * Empties {@code recent_errors} in {@code system:system_info}. Those errors belong to the whole process, and may
+     * concern its other databases.
      */
     public void hideRecentErrors() {
         engine.systemInfo().hideRecentErrors();
     }
 
-    /** The system parameters that are in force. */
+    /** Returns the system parameters that are in force. */
     public ParameterValues parameters() {
         return database.parameters().current();
     }
 
-    /** The key pair of this device, on P-256. */
+    /** Returns the P-256 key pair of this device. */
     public KeyPair deviceKeys() {
         return directory.deviceKey().pair();
     }
 
-    /** The key by which remote peers know this device. */
+    /** Returns the key by which remote peers know this device. */
     public String peerKey() {
         return directory.deviceKey().peerKey();
     }
 
     /**
-     * Waits until a commit is published here; false on timeout.
+     * Waits until a commit is published here, and returns false on a timeout.
      *
      * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the
      *     database is closed
@@ -438,24 +453,24 @@ public final class OpenDatabase implements AutoCloseable {
         return commits.await(commitId, timeoutMs);
     }
 
-    /** The newest commit that is durable and visible. */
+    /** Returns the newest commit that is durable and visible. */
     public long publishedCommit() {
         try (Published snapshot = database.published()) {
             return snapshot.commitId();
         }
     }
 
-    /** The database's own directory; a temporary one when it is in memory. */
+    /** Returns the database's own directory, which is a temporary one if the database is in memory. */
     public Path directory() {
         return directory.path();
     }
 
-    /** Seals every file in the {@link #directory}. */
+    /** Returns the cipher that seals every file in the {@link #directory}. */
     public DataCipher cipher() {
         return directory.cipher();
     }
 
-    /** The number of fsyncs since the database was opened. */
+    /** Returns the number of fsyncs since the database was opened. */
     public long syncs() {
         return directory.durable().syncs();
     }
@@ -466,7 +481,7 @@ public final class OpenDatabase implements AutoCloseable {
         return DatabaseStatistics.of(database, syncs());
     }
 
-    /** Whether the database rejects all writes until it is opened again, because its storage has failed. */
+    /** Returns whether the database rejects all writes until it is opened again, because its storage has failed. */
     public boolean isReadOnly() {
         database.writer().verifyFiles();
         return database.writer().isReadOnly();
@@ -476,18 +491,18 @@ public final class OpenDatabase implements AutoCloseable {
         return diskQuota;
     }
 
-    /** Whether a write waits for the write lock. Does not block. */
+    /** Returns whether a write waits for the write lock. Does not block. */
     public boolean isWriteLockContended() {
         return database.writer().isContended();
     }
 
-    /** How many tasks wait for the loop. Does not block. */
+    /** Returns the number of tasks that wait for the loop. Does not block. */
     public int loopBacklog() {
         return loop.backlog();
     }
 
     /**
-     * On the leader of a replicated database, see {@link Leadership#barrier}. Otherwise returns at once.
+     * Calls {@link Leadership#barrier} on the leader of a replicated database, and otherwise returns at once.
      *
      * @throws IbidException {@code cluster/unavailable}
      */
@@ -499,7 +514,7 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     /**
-     * On the leader of a replicated database, see {@link Leadership#checkAvailable}. Otherwise does nothing.
+     * Calls {@link Leadership#checkAvailable} on the leader of a replicated database, and otherwise does nothing.
      *
      * @throws IbidException {@code cluster/unavailable}
      */
@@ -514,13 +529,15 @@ public final class OpenDatabase implements AutoCloseable {
         return calls.isClosed();
     }
 
-    /** Finishes running statements, stops sync and observers, flushes, unlocks. Idempotent. */
+    /**
+     * Finishes the running statements, stops sync and observers, flushes the store, and unlocks the folder. Idempotent.
+     */
     @Override
     public void close() {
         close(CLOSE_DRAIN_MS.value());
     }
 
-    /** Statements that still run after {@code waitMs} fail with {@code store/closed}. */
+    /** Closes the database. Statements that still run after {@code waitMs} fail with {@code store/closed}. */
     public void close(long waitMs) {
         // First fails the calls that wait for an index build or an object store, so that the drain does not wait for
         // them.

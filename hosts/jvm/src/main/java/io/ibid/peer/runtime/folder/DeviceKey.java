@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 public final class DeviceKey implements Signatures {
     private static final Logger LOG = Logs.of(DeviceKey.class);
 
-    /** What to do when no intact private key is left. */
+    /** How opening treats a folder that has no intact private key left. */
     enum IfLost {
         /** Fails the opening. For a server, whose devices trust its key. */
         REFUSE,

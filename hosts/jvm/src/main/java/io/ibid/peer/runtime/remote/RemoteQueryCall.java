@@ -29,7 +29,7 @@ public final class RemoteQueryCall implements AutoCloseable {
         Runnable send(PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done);
     }
 
-    /** @param isTooLarge whether so many bytes are beyond the limit for all responses together */
+    /** @param isTooLarge tests whether a number of bytes exceeds the limit for all responses together */
     RemoteQueryCall(
             Loop loop,
             Sender sender,
@@ -66,12 +66,12 @@ public final class RemoteQueryCall implements AutoCloseable {
         pending.countDown();
     }
 
-    /** Waits until every device has responded or failed; false on timeout. */
+    /** Waits until every device has responded or failed, and returns false on a timeout. */
     public boolean await(long timeoutMs) throws InterruptedException {
         return pending.await(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    /** One for each device, once {@link #await} has returned true. */
+    /** Returns one response for each device, once {@link #await} has returned true. */
     public List<PeerResponse> responses() {
         return List.of(responses);
     }

@@ -39,8 +39,8 @@ public final class RemoteQueryClient {
     /**
      * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param isTooLarge whether so many bytes are beyond the limit for all responses together
-     * @throws IbidException for everything that is wrong with the statement
+     * @param isTooLarge tests whether a number of bytes exceeds the limit for all responses together
+     * @throws IbidException for any error in the statement
      */
     public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
         RemoteQuery query = StatementThread.prepare(
@@ -60,7 +60,7 @@ public final class RemoteQueryClient {
         return new RemoteQueryCall(loop, sender(), devices, request, timeoutMs, isTooLarge);
     }
 
-    /** A server asks its own devices on their links, which those of version 0.1 also understand. */
+    /** A server queries its own devices directly on their links, which devices of version 0.1 also understand. */
     private RemoteQueryCall.Sender sender() {
         Set<PeerKey> ownDevices = database.remoteQueries().connectedPeers().stream()
                 .map(RemoteQueries.ConnectedPeer::key)

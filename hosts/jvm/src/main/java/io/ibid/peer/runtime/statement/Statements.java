@@ -165,7 +165,10 @@ public final class Statements {
         return runner.rerun(statement, arguments, how).read();
     }
 
-    /** Runs a statement and reads its whole result. If that meets damage, it runs once more after the device's salvage. */
+    /**
+     * Runs a statement and reads its whole result. If that finds damage, the statement runs once more after the
+     * device's salvage.
+     */
     public <T> T repeatAfterSalvage(Supplier<T> statement) {
         try {
             return statement.get();

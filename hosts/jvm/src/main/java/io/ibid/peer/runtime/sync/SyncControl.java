@@ -497,7 +497,7 @@ public final class SyncControl implements SyncState, Transports {
         }
     }
 
-    /** Stops sync for good, because the database closes. */
+    /** Stops sync permanently, because the database closes. */
     public synchronized void close() {
         stop();
         phase = Phase.CLOSED;
