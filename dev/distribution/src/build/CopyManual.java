@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies the manual and the examples from the checkout {@code arguments[0]} into the folder {@code arguments[1]}, for the archive. A link to
- * a file that the archive lacks, such as a source file, becomes text that names the file.
+ * Copies the manual and the examples from the checkout {@code arguments[0]} into the folder {@code arguments[1]}, for
+ * the archive. A link to a file that the archive lacks, such as a source file, becomes text that names the file.
  */
 final class CopyManual {
     private static final Pattern LINK = Pattern.compile("\\[([^]\\[]+)]\\((?![a-z]+:)([^)#\\s]+)[^)\\s]*\\)");

@@ -61,8 +61,8 @@ public final class LogOptions {
     }
 
     /**
-     * Turns the notes and errors that a command prints into JSON events, so that stderr holds nothing else. Each flush ends
-     * an event.
+     * Turns the notes and errors that a command prints into JSON events, so that stderr holds nothing else. Each flush
+     * ends an event.
      */
     static final class JsonLineWriter extends Writer {
         private final Writer target;

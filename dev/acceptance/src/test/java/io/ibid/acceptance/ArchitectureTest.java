@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which module and package may use which. {@code CoreArchitectureTest}, {@code RuntimeArchitectureTest} and {@code PeerArchitectureTest} add the rules
- * that keep effects out of the engine, and in their own packages.
+ * Which module and package may use which. {@code CoreArchitectureTest}, {@code RuntimeArchitectureTest} and
+ * {@code PeerArchitectureTest} add the rules that keep effects out of the engine, and in their own packages.
  */
 @Tag("slow")
 class ArchitectureTest {

@@ -182,7 +182,10 @@ public final class Engine {
         }
     }
 
-    /** Stops the background work. The host then waits for {@link Logins#close}, ends its loop, and closes the {@link #database}. Loop only. */
+    /**
+     * Stops the background work. The host then waits for {@link Logins#close}, ends its loop, and closes the
+     * {@link #database}. Loop only.
+     */
     public void stop() {
         database.indexing().stop();
         database.liveQueries().stop();

@@ -52,8 +52,9 @@ final class DestroyedWrites {
     }
 
     /**
-     * Returns whether the peer admits that damage may have destroyed undelivered changes of the document. A row that names no document counts only if
-     * it is new, because the row of an earlier salvage would otherwise excuse every later loss.
+     * Returns whether the peer admits that damage may have destroyed undelivered changes of the document. A row that
+     * names no document counts only if it is new, because the row of an earlier salvage would otherwise excuse every
+     * later loss.
      */
     boolean isListed(int peer, DocumentKey key) {
         Losses losses = Objects.requireNonNull(lossesByPeer.get(peer));

@@ -84,7 +84,10 @@ final class Restrictions {
         return scopes.isEmpty() && logins.isEmpty();
     }
 
-    /** Returns whether the collection was {@code LocalPeerOnly} when the peer made this commit, or later. Such a collection retains nothing. */
+    /**
+     * Returns whether the collection was {@code LocalPeerOnly} when the peer made this commit, or later. Such a
+     * collection retains nothing.
+     */
     boolean wasLocalSince(int peer, String collection, long commit) {
         return hasScope(
                 peer, collection, each -> each.scope == SyncScope.LOCAL_PEER_ONLY && each.period.reaches(peer, commit));

@@ -513,7 +513,8 @@ public final class ShopOracle {
     }
 
     /**
-     * Returns a violation for the first blob that a restored server lacks, although it has the token and the author's device still has both. Returns null if there is none.
+     * Returns a violation for the first blob that a restored server lacks, although it has the token and the author's
+     * device still has both. Returns null if there is none.
      */
     public @Nullable Violation blobMissingAfterRestore() {
         for (Write write : writes) {

@@ -348,7 +348,9 @@ public final class ShopDay {
         return !restricted.isEmpty();
     }
 
-    /** Waits until a restored server has the blobs that the devices can still supply. Every user must have all rights. */
+    /**
+     * Waits until a restored server has the blobs that the devices can still supply. Every user must have all rights.
+     */
     public void awaitBlobsAtRestoredServer() {
         await(oracle::blobMissingAfterRestore);
     }

@@ -14,7 +14,8 @@ import java.util.List;
  * One document's row in a cached result. Immutable, and holds no snapshot.
  *
  * @param keys the values of the ORDER BY keys
- * @param sortPrefix the result of {@link LiveReading#sortPrefix}, which usually decides the order without comparing the keys
+ * @param sortPrefix the result of {@link LiveReading#sortPrefix}, which usually decides the order without comparing the
+ *     keys
  * @param bytes an estimate of the entry's heap size
  */
 record Entry(DocumentId id, List<Value> keys, ResultRow row, long sortPrefix, long bytes) {

@@ -21,8 +21,8 @@ final class EntryTree {
     /**
      * An entry with the subtrees of the entries before and after it.
      *
-     * @param sortPrefix a copy of the entry's field, so that a search rarely has to follow references to entries, keys and
-     *     values, which are scattered over the heap
+     * @param sortPrefix a copy of the entry's field, so that a search rarely has to follow references to entries, keys
+     *     and values, which are scattered over the heap
      */
     record Node(
             Entry entry,

@@ -28,7 +28,10 @@ public final class LiveResult {
         return commitId;
     }
 
-    /** Returns true for the first call only, so that a result is delivered once. Only the delivery in flight may call it. */
+    /**
+     * Returns true for the first call only, so that a result is delivered once. Only the delivery in flight may call
+     * it.
+     */
     public boolean claim() {
         boolean isFirst = !isClaimed;
         isClaimed = true;
@@ -46,8 +49,8 @@ public final class LiveResult {
     }
 
     /**
-     * A range of a tree of entries, as a list of their rows. A screen shows only a few rows of many, so nothing is copied
-     * until a reader iterates over all of them. Immutable.
+     * A range of a tree of entries, as a list of their rows. A screen shows only a few rows of many, so nothing is
+     * copied until a reader iterates over all of them. Immutable.
      */
     private static final class LiveRows extends AbstractList<ResultRow> implements RandomAccess {
         private final EntryTree.Node tree;

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
  * peers would mistake its new commits for those that they have already seen under the same numbers. They then offer it
  * all documents again.
  *
- * @param hasNewMarker whether this opening has written a new location marker. If not, the store needs one before its first
- *     write
+ * @param hasNewMarker whether this opening has written a new location marker. If not, the store needs one before its
+ *     first write
  */
 record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
     private static final Logger LOG = Logs.of(Opening.class);

@@ -61,7 +61,9 @@ public final class PinnedBlob implements AutoCloseable {
         }
     }
 
-    /** Releases the pin of a new blob whose document will not be written; see {@link Attachments#withdraw}. Loop only. */
+    /**
+     * Releases the pin of a new blob whose document will not be written; see {@link Attachments#withdraw}. Loop only.
+     */
     public void withdraw(Runnable done) {
         if (isClosed.compareAndSet(false, true)) {
             attachments.withdraw(id(), done);

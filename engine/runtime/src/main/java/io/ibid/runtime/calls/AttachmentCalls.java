@@ -14,7 +14,9 @@ import io.ibid.runtime.logging.Excerpt;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The calls that fetch, pin and read attachments. Each handle of a client has a watch that pins its blob. Loop only. */
+/**
+ * The calls that fetch, pin and read attachments. Each handle of a client has a watch that pins its blob. Loop only.
+ */
 final class AttachmentCalls {
     private static final int READ_BYTES_MAX = 16 << 20;
 

@@ -45,7 +45,9 @@ final class AuthCalls {
         calls.register("auth.status", this::watchStatus);
     }
 
-    /** This is a watch with one event, because a client that closes waits for its requests, and a server may be slow. */
+    /**
+     * This is a watch with one event, because a client that closes waits for its requests, and a server may be slow.
+     */
     private void logIn(Call call) {
         if (failover.isVoided(call)) {
             emitOutcome(call, null, LoginOutcome.Failed.discarded().error());

@@ -21,8 +21,8 @@ public interface Call extends Fields {
     void emit(Value event);
 
     /**
-     * Adds an action that runs when the client cancels the call, the client disconnects or the database closes. The action
-     * runs at once if that has already happened.
+     * Adds an action that runs when the client cancels the call, the client disconnects or the database closes. The
+     * action runs at once if that has already happened.
      */
     void onCancel(Runnable action);
 

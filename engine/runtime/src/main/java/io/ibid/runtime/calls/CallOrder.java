@@ -54,7 +54,10 @@ final class CallOrder {
         advance(call.client());
     }
 
-    /** Submits a read. One from the callback of a transaction starts at once, because earlier writes may wait for that transaction. */
+    /**
+     * Submits a read. One from the callback of a transaction starts at once, because earlier writes may wait for that
+     * transaction.
+     */
     void read(Call call, Work work) {
         if (call.flag("isNested")) {
             start(new Queued(call, Access.READ, work), () -> {});

@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 
 /** Routes the calls of clients to their handlers, and tracks the calls that have not ended. Loop only. */
 public final class Calls {
-    /** The version of the calls. It changes when an existing call does, and not when a call or an optional field is added. */
+    /**
+     * The version of the calls. It changes when an existing call does, and not when a call or an optional field is
+     * added.
+     */
     public static final int VERSION = 1;
 
     /** Bounds the calls that have not ended. A page keeps at most 250,000. */

@@ -64,7 +64,9 @@ public final class EngineCalls {
         tasks.forEach(Runnable::run);
     }
 
-    /** Cancels all calls, rolls back the open transactions, and runs {@code done} once the queued writes are durable. */
+    /**
+     * Cancels all calls, rolls back the open transactions, and runs {@code done} once the queued writes are durable.
+     */
     public void close(Runnable done) {
         calls.cancelAll();
         store.close(done);

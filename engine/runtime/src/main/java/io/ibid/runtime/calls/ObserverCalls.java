@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The observers of clients. Each sends a {@link ResultPatch}, and then nothing until its client asks for more, so a slow
- * client skips states.
+ * The observers of clients. Each sends a {@link ResultPatch}, and then nothing until its client asks for more, so a
+ * slow client skips states.
  */
 final class ObserverCalls {
     private final Engine engine;

@@ -43,7 +43,10 @@ final class SubscriptionCalls {
         PolledWatch.start(watch, timers, ARRIVAL_POLL_MS, () -> Value.of(acknowledgements.has(commit, peerKey)));
     }
 
-    /** Returns true if any configured address is connected. Otherwise returns the reason of a failure, or false if there is none. */
+    /**
+     * Returns true if any configured address is connected. Otherwise returns the reason of a failure, or false if there
+     * is none.
+     */
     private Value connection() {
         Value result = Value.of(false);
         for (AddressStatus address : status.addresses()) {

@@ -315,8 +315,8 @@ final class TransactionCalls {
         }
 
         /**
-         * Fails the nested writes of an idle callback. A client cannot recognize every call of the callback, so all of its
-         * reads stop waiting too. Its other writes wait for the lease.
+         * Fails the nested writes of an idle callback. A client cannot recognize every call of the callback, so all of
+         * its reads stop waiting too. Its other writes wait for the lease.
          */
         private void breakDeadlock() {
             if (!steps.isBusy()) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A registered observer. It calls its listener with the newest result, one call at a time, on the executor that the host
- * has chosen. A slow listener skips intermediate states. Any thread.
+ * A registered observer. It calls its listener with the newest result, one call at a time, on the executor that the
+ * host has chosen. A slow listener skips intermediate states. Any thread.
  */
 public final class Observer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Observer.class);
@@ -102,7 +102,9 @@ public final class Observer implements AutoCloseable {
         return isClosed;
     }
 
-    /** Ends the observer. No call of the listener begins afterwards, but one that has begun may still run. Idempotent. */
+    /**
+     * Ends the observer. No call of the listener begins afterwards, but one that has begun may still run. Idempotent.
+     */
     @Override
     public void close() {
         if (!isClosed) {

@@ -15,7 +15,9 @@ public record SalvageRetry(DamageWatch watch, Timers timers) {
     /** The wait is limited because the salvage waits for open transactions, one of which may wait for the statement. */
     private static final long WAIT_MS = 60_000;
 
-    /** Returns whether a salvage will remove the cause of a failure. Such a failure leaves a mutation without effect. */
+    /**
+     * Returns whether a salvage will remove the cause of a failure. Such a failure leaves a mutation without effect.
+     */
     public boolean appliesTo(Throwable failure) {
         return (failure instanceof DamagedFileException || failure instanceof SalvageInterruption) && watch.salvages();
     }

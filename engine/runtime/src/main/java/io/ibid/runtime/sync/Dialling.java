@@ -39,7 +39,9 @@ public final class Dialling {
         return isActive ? List.copyOf(addresses) : List.of();
     }
 
-    /** Adds a listener that runs when sync starts or stops or the addresses change, before any new address is dialled. */
+    /**
+     * Adds a listener that runs when sync starts or stops or the addresses change, before any new address is dialled.
+     */
     public void whenChanged(Runnable listener) {
         listeners.add(listener);
     }

@@ -24,7 +24,9 @@ public interface SyncState {
 
     List<RadioStatus> radioStatuses();
 
-    /** Returns the identity metadata that each directly connected peer has proved in its TLS handshake. Does not block. */
+    /**
+     * Returns the identity metadata that each directly connected peer has proved in its TLS handshake. Does not block.
+     */
     default Function<PeerKey, Value.Struct> identityMetadata() {
         return peer -> Value.Struct.EMPTY;
     }

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 
 /**
  * One open database that is used through calls alone. It has the same five functions as the Wasm module: {@link #open},
- * {@link #call}, {@link #cancel}, {@link #disconnect} and {@link #close}. Any thread may call them, also from the callback.
- * Only {@code open} blocks; the others take effect in the order in which they were called.
+ * {@link #call}, {@link #cancel}, {@link #disconnect} and {@link #close}. Any thread may call them, also from the
+ * callback. Only {@code open} blocks; the others take effect in the order in which they were called.
  */
 public final class CallHost {
     private static final Logger LOG = Logs.of(CallHost.class);
@@ -55,11 +55,12 @@ public final class CallHost {
     private boolean hasEnded;
 
     /**
-     * Opens or creates a database, and salvages it if it is damaged. Installs the log of the process, unless it is installed.
+     * Opens or creates a database, and salvages it if it is damaged. Installs the log of the process, unless it is
+     * installed.
      *
      * @param optionsCbor see {@link OpenOptions}
-     * @param callback receives all replies, errors and events. It runs on the engine's threads, possibly on several at once,
-     *     and must not block. The messages of one call arrive in order
+     * @param callback receives all replies, errors and events. It runs on the engine's threads, possibly on several at
+     *     once, and must not block. The messages of one call arrive in order
      * @throws IbidException which {@link Calls#describe} encodes for the client
      */
     public static CallHost open(byte[] optionsCbor, Calls.Outbox callback) {

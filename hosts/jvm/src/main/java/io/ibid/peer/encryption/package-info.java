@@ -1,4 +1,6 @@
-/** The JVM's part of {@linkplain io.ibid.runtime.encryption encryption at rest}: its ciphers, sealed files and streams. */
+/**
+ * The JVM's part of {@linkplain io.ibid.runtime.encryption encryption at rest}: its ciphers, sealed files and streams.
+ */
 @NullMarked
 package io.ibid.peer.encryption;
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Fetches to a server the logs ({@link io.ibid.runtime.device.LogUploads}) and support bundles that it has requested, since a device may be
- * offline again when a reader asks for them. One thread.
+ * Fetches to a server the logs ({@link io.ibid.runtime.device.LogUploads}) and support bundles that it has requested,
+ * since a device may be offline again when a reader asks for them. One thread.
  */
 final class LogArchives {
     private static final Logger LOG = Logs.of(LogArchives.class);

@@ -66,7 +66,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One open database of this process, as the Java SDK, the HTTP server and the commands see it. This class runs an {@link Engine} on a {@link JvmHost}, adds the parts that only the JVM has, and closes them all in order.
+ * One open database of this process, as the Java SDK, the HTTP server and the commands see it. This class runs an
+ * {@link Engine} on a {@link JvmHost}, adds the parts that only the JVM has, and closes them all in order.
  *
  * <p>Calls block the calling thread, and may come from any thread but the loop's.
  */

@@ -28,7 +28,9 @@ final class FunctionOrder {
     private static final int HEADER_BYTES = 8;
     private static final int CUSTOM_SECTION = 0;
 
-    /** Matches the part of a name that marks a generated function, a constructor, or a method of a record or a lambda. */
+    /**
+     * Matches the part of a name that marks a generated function, a constructor, or a method of a record or a lambda.
+     */
     private static final Pattern KIND =
             Pattern.compile(".*(@[a-zA-Z]+|<init>|<clinit>|::equals|::hashCode|::toString).*|.*(\\$lambda\\$).*");
 

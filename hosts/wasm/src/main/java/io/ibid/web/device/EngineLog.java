@@ -36,7 +36,10 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     private long latestBytes;
     private boolean wasObserved;
 
-    /** Implements {@link io.ibid.runtime.calls.LogCalls.Source}. The first listener also gets the lines from the opening of the database. */
+    /**
+     * Implements {@link io.ibid.runtime.calls.LogCalls.Source}. The first listener also gets the lines from the opening
+     * of the database.
+     */
     public Runnable watch(boolean isVerbose, BiConsumer<Level, String> listener) {
         if (!wasObserved) {
             wasObserved = true;

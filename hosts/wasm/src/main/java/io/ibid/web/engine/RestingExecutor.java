@@ -3,8 +3,8 @@ package io.ibid.web.engine;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the deliveries of one observer. Each waits for as long as the previous one took, so that a slow query leaves half of
- * the thread to writes and sync.
+ * Runs the deliveries of one observer. Each waits for as long as the previous one took, so that a slow query leaves
+ * half of the thread to writes and sync.
  */
 public final class RestingExecutor implements Executor {
     private final Loop loop;

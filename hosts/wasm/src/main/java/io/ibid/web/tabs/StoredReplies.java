@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * and may run again until its client commits another. So its reply is stored with that one.
  *
  * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old stored replies expire, and leave a
- * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a stored reply runs only if it is beyond the
- * horizon. All copies of a request have the same {@code sentAt}, so this is safe with any clock.
+ * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a stored reply runs only if it is beyond
+ * the horizon. All copies of a request have the same {@code sentAt}, so this is safe with any clock.
  */
 final class StoredReplies {
     static final String NAMESPACE = "web.receipts";

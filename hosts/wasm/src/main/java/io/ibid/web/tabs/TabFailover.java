@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Commits each write of a page together with its {@linkplain StoredReplies stored reply}, from which the next leader answers a
- * retry. It also shares the settings between leaders, and detects pages that hang.
+ * Commits each write of a page together with its {@linkplain StoredReplies stored reply}, from which the next leader
+ * answers a retry. It also shares the settings between leaders, and detects pages that hang.
  */
 public final class TabFailover implements Failover {
     private static final Logger LOG = Logs.of(TabFailover.class);
@@ -109,7 +109,9 @@ public final class TabFailover implements Failover {
         return replies().unsavedPuts();
     }
 
-    /** Finds out whether the stored replies were written. The write path may still reject a change after its decision. */
+    /**
+     * Finds out whether the stored replies were written. The write path may still reject a change after its decision.
+     */
     @Override
     @SuppressWarnings("ReferenceEquality") // every written change gives the head a new state
     public void onWritePerformed() {
@@ -126,7 +128,10 @@ public final class TabFailover implements Failover {
         }
     }
 
-    /** The stored reply has a copy of the settings, because the retry may reach a leader to which no page has brought them. */
+    /**
+     * The stored reply has a copy of the settings, because the retry may reach a leader to which no page has brought
+     * them.
+     */
     @Override
     public Value.Struct configure(Call call, Settings ofEngine, Function<Settings, Value.Struct> statement) {
         Value.Struct earlier = call.flag("isRetry") ? replies().find(call) : null;

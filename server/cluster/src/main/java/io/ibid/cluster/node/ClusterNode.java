@@ -368,8 +368,8 @@ public final class ClusterNode implements Cluster, AutoCloseable {
     }
 
     /**
-     * Runs statements on an in-memory database. A follower runs no statements, so it would otherwise load their classes in
-     * the middle of a failover.
+     * Runs statements on an in-memory database. A follower runs no statements, so it would otherwise load their classes
+     * in the middle of a failover.
      */
     private static final class WarmUp {
         private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);

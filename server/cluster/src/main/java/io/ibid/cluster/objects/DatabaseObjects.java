@@ -202,9 +202,9 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     }
 
     /**
-     * Deletes unused attachments from the object store while this server leads. Once in each term it deletes what earlier
-     * terms have left, and afterwards each blob as soon as its row is gone. This is safe even if the server was deposed
-     * meanwhile. One run at a time.
+     * Deletes unused attachments from the object store while this server leads. Once in each term it deletes what
+     * earlier terms have left, and afterwards each blob as soon as its row is gone. This is safe even if the server was
+     * deposed meanwhile. One run at a time.
      */
     private static final class ObjectCollector implements Runnable {
         private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);

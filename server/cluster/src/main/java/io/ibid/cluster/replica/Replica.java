@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One database's life on one server: it follows the log, and leads when asked to. Its {@link LogFollower} keeps the
- * store up to date in every role, and its {@link LeaderTerm} opens the database on that store for each term. Thread-safe.
+ * store up to date in every role, and its {@link LeaderTerm} opens the database on that store for each term.
+ * Thread-safe.
  */
 public final class Replica implements AutoCloseable {
     /**

@@ -55,8 +55,8 @@ public final class StatementPool implements AutoCloseable {
      * Runs the work on a thread of the pool, and waits for it. Once the work has begun, this method waits until it
      * ends, because only the work knows whether something was written. A broken connection cancels it.
      *
-     * @throws Rejection 429 or 503 if too many statements are waiting, 408 if the deadline passes before the work begins,
-     *     401 if the credential becomes invalid before the work begins
+     * @throws Rejection 429 or 503 if too many statements are waiting, 408 if the deadline passes before the work
+     *     begins, 401 if the credential becomes invalid before the work begins
      * @throws ClientGoneException if the client has disconnected
      */
     public ApiResponse run(Exchange exchange, Deadline deadline, Function<Interest, ApiResponse> work)

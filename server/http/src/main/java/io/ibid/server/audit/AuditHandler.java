@@ -34,8 +34,8 @@ public final class AuditHandler {
     /**
      * Creates the handler.
      *
-     * @param getFromOthers sends a request to all other servers of a cluster, and returns their responses by address, with
-     *     null for a server that fails
+     * @param getFromOthers sends a request to all other servers of a cluster, and returns their responses by address,
+     *     with null for a server that fails
      */
     public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> getFromOthers) {
         this.getFromOthers = getFromOthers;

@@ -159,8 +159,8 @@ public final class Metrics implements Filter, AutoCloseable {
     }
 
     /**
-     * The meters of the process. Micrometer's own binders for garbage collection and CPU are not used: the first needs the
-     * module {@code jdk.management}, and the names of the second break Prometheus's conventions.
+     * The meters of the process. Micrometer's own binders for garbage collection and CPU are not used: the first needs
+     * the module {@code jdk.management}, and the names of the second break Prometheus's conventions.
      */
     private static final class JvmMeters {
         private JvmMeters() {}

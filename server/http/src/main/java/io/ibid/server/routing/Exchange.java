@@ -345,8 +345,8 @@ public final class Exchange {
     /**
      * Sends a response, which the caller then closes.
      *
-     * @throws Rejection 429 or 503 if it is the large result of a read, and too many other large results are still being
-     *     sent
+     * @throws Rejection 429 or 503 if it is the large result of a read, and too many other large results are still
+     *     being sent
      */
     public void send(ApiResponse apiResponse, Format format) {
         try (Lease space = takeSpace(apiResponse.rows())) {

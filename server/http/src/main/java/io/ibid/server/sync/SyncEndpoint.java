@@ -181,8 +181,8 @@ public final class SyncEndpoint {
     }
 
     /**
-     * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but may
-     * be evicted when the port is full.
+     * Counts the connection of a verified device towards its user's share. Beyond the share the device still syncs, but
+     * may be evicted when the port is full.
      */
     private record ClaimingVerifier(
             HelloVerifier verifier,

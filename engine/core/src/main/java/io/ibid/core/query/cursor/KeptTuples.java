@@ -91,7 +91,8 @@ final class KeptTuples {
     }
 
     /**
-     * Stands for a document in a kept tuple. It holds only the id, and {@link KeptTuples#restore} reads the document again.
+     * Stands for a document in a kept tuple. It holds only the id, and {@link KeptTuples#restore} reads the document
+     * again.
      */
     private record RowReference(DocumentId documentId) implements Row {
 

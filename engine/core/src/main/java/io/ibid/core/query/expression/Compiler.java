@@ -266,7 +266,8 @@ public final class Compiler {
     }
 
     /**
-     * A field without an alias in a join. Documents have no schema, so only the current rows show which term has the field.
+     * A field without an alias in a join. Documents have no schema, so only the current rows show which term has the
+     * field.
      */
     private static final class UnqualifiedField implements Evaluator {
         private final Path head;

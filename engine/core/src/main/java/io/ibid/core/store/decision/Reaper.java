@@ -62,7 +62,9 @@ public final class Reaper {
     private long reaped;
     private List<DocumentKey> lastPurged = List.of();
 
-    /** @param reportedUpTo returns this store's commit up to which evictions were reported to the remote peer of a token */
+    /**
+     * @param reportedUpTo returns this store's commit up to which evictions were reported to the remote peer of a token
+     */
     public Reaper(Rule rule, ToLongFunction<Token> reportedUpTo) {
         this.rule = rule;
         this.reportedUpTo = reportedUpTo;

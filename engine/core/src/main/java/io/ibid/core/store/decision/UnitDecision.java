@@ -128,7 +128,8 @@ final class UnitDecision {
     }
 
     /**
-     * Rejects the delta if its sender may not write the document, its version is too large, or its time is too far ahead. Returns whether it did.
+     * Rejects the delta if its sender may not write the document, its version is too large, or its time is too far
+     * ahead. Returns whether it did.
      */
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();

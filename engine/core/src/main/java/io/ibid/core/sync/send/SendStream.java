@@ -176,7 +176,9 @@ final class SendStream {
         }
     }
 
-    /** Returns this store's events in the document, if earlier users have delivered them all to this server; else null. */
+    /**
+     * Returns this store's events in the document, if earlier users have delivered them all to this server; else null.
+     */
     private @Nullable VersionVector workOfEarlierUsers(Published snapshot, Record record) {
         return context.remote().isServer()
                         && !record.isTombstone()

@@ -68,7 +68,9 @@ public final class Administration {
         }
     }
 
-    /** Returns null once the latch is open, or the reason why the statement must stop waiting. The build continues then. */
+    /**
+     * Returns null once the latch is open, or the reason why the statement must stop waiting. The build continues then.
+     */
     private static @Nullable IbidException await(CountDownLatch applied, Limits limits) {
         try {
             while (!applied.await(CHECK_MS, TimeUnit.MILLISECONDS)) {

@@ -330,7 +330,9 @@ public final class SyncControl implements SyncState, Transports {
         return failures;
     }
 
-    /** The calls use this method in place of {@link #start}, {@link #change} and {@link #stop}, and dial by themselves. */
+    /**
+     * The calls use this method in place of {@link #start}, {@link #change} and {@link #stop}, and dial by themselves.
+     */
     @Override
     public synchronized Ports apply(Plan plan) {
         if (phase == Phase.CLOSED) {
