@@ -331,7 +331,16 @@ final class Account {
             if (login != null && login.secretHash().equals(context.protocol().hash(with))) {
                 finish();
             } else if (requests.contains(this)) {
-                logIn(with, null, outcome -> finish());
+                logIn(with, null, this::onLoginEnded);
+            }
+        }
+
+        /** A new login is shown even if it has expired at once, so that the server's rejection names the cause. */
+        private void onLoginEnded(LoginOutcome outcome) {
+            if (!(outcome instanceof Accepted accepted) || !accepted.login().equals(last())) {
+                finish();
+            } else if (tryEnd()) {
+                done.accept(accepted.login().credential());
             }
         }
 
