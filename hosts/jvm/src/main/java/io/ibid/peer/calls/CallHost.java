@@ -1,5 +1,6 @@
 package io.ibid.peer.calls;
 
+import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -50,6 +51,9 @@ public final class CallHost {
     private final AtomicBoolean hasCallbackFailed = new AtomicBoolean();
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** The running callbacks. The threads of observers and of the log may outlive the database. */
+    private final InFlight callbacks = new InFlight();
 
     /** Whether the calls have been cancelled for good. Loop only. */
     private boolean hasEnded;
@@ -183,6 +187,7 @@ public final class CallHost {
         } catch (InterruptedException | RuntimeException e) {
             LOG.error("Closing the database {} failed", database.databaseId(), e);
         } finally {
+            callbacks.close(Long.MAX_VALUE);
             closed.complete(null);
         }
     }
@@ -197,6 +202,9 @@ public final class CallHost {
 
     /** A failure of the callback must not reach the loop, which would take it for a broken invariant. */
     private void post(String client, long id, Calls.Kind kind, byte[] cbor) {
+        if (!callbacks.tryEnter()) {
+            return;
+        }
         try {
             callback.post(client, id, kind, cbor);
         } catch (RuntimeException | Error e) {
@@ -207,6 +215,8 @@ public final class CallHost {
                         database.databaseId(),
                         e);
             }
+        } finally {
+            callbacks.exit();
         }
     }
 

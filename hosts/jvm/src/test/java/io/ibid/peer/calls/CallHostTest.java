@@ -1,5 +1,8 @@
 package io.ibid.peer.calls;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import io.ibid.core.error.IbidException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -143,6 +146,40 @@ class CallHostTest {
         byte[] options = Cbor.encode(TestClient.json("{'callsVersion': 99, 'databaseID': 'shop'}"));
         assertThatThrownBy(() -> CallHost.open(options, (client, id, kind, cbor) -> {}))
                 .hasMessageContainingAll("version 99", "version " + Calls.VERSION);
+    }
+
+    @Test
+    void closingEndsOnlyAfterTheLastCallback() {
+        Path directory = folder.resolve("till");
+        CompletableFuture<Boolean> entered = new CompletableFuture<>();
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        CompletableFuture<Boolean> closedAfterCallback = new CompletableFuture<>();
+        AtomicBoolean hasReturned = new AtomicBoolean();
+        Value.Struct options = Value.Struct.EMPTY
+                .with("callsVersion", Value.of(Calls.VERSION))
+                .with("databaseID", Value.of("shop"))
+                .with("directory", Value.of(directory.toString()));
+        CallHost host = CallHost.open(Cbor.encode(options), (client, id, kind, cbor) -> {
+            entered.complete(true);
+            hasReturned.set(resume.join());
+        });
+        host.call("a", 1, "store.observe", Cbor.encode(TestClient.json(OBSERVE_CARS)));
+        Wait.until("the observer's thread is in the callback", entered::isDone);
+
+        host.close(() -> closedAfterCallback.complete(hasReturned.get()));
+        Wait.until("the directory is unlocked", () -> canOpen(directory));
+        resume.complete(true);
+        Wait.until("the database has closed", closedAfterCallback::isDone);
+        assertThat(closedAfterCallback).isCompletedWithValue(true);
+    }
+
+    private static boolean canOpen(Path directory) {
+        try {
+            new TestClient(directory, Value.Struct.EMPTY).close();
+            return true;
+        } catch (IbidException locked) {
+            return false;
+        }
     }
 
     @Test
