@@ -80,6 +80,7 @@ final class StoreCalls {
         AtomicBoolean isCancelled = new AtomicBoolean();
         ExecuteOptions how = new ExecuteOptions(null, 0, isCancelled::get, Caller.SDK);
         Supplier<StatementRun> begin = () -> engine.runner().begin(call.text("query"), call.queryArguments(), how);
+        boolean isNested = call.flag("isNested"); // an invalid value must fail before the run begins
         StatementRun run = begin.get();
         switch (run.kind().needs()) {
             case SOURCE -> {
@@ -94,7 +95,7 @@ final class StoreCalls {
                         finished -> new Mutation(call, run, begin, isRejected, finished).submit());
             }
             case SCHEMA, ADVISED_SCHEMA -> {
-                if (call.flag("isNested")) {
+                if (isNested) {
                     fail(call, run, TransactionScope.nestedWrite());
                 } else {
                     order.submit(call, CallOrder.Access.EXCLUSIVE, finished -> changeIndexes(call, run, finished));
