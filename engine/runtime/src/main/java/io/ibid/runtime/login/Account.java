@@ -224,13 +224,15 @@ final class Account {
         Supplier<Secret> source = Objects.requireNonNull(secret);
         List<Secret> read = new ArrayList<>(1);
         context.host().offload().run(() -> read.add(source.get()), thrown -> {
-            if (thrown != null) {
+            if (secret == null) {
+                failed.accept(Failed.discarded().cause());
+            } else if (!source.equals(secret)) {
+                withSecret(next, failed); // the result may be the former user's secret
+            } else if (thrown != null) {
                 ConnectionFailure cause =
                         Failed.of(LoginAttempt.asError(thrown)).cause();
                 recordFailure(cause);
                 failed.accept(cause);
-            } else if (secret == null) {
-                failed.accept(Failed.discarded().cause());
             } else {
                 next.accept(read.getFirst());
             }

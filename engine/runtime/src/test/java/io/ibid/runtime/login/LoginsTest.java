@@ -231,6 +231,18 @@ class LoginsTest {
     }
 
     @Test
+    void a_secret_that_was_replaced_while_it_was_read_does_not_log_its_user_in() {
+        logins.use(MAIN, "staff", () -> new Logins.Secret("staff", "ann"));
+        dial(MAIN);
+        host.advance(OFFLOAD_MS / 2);
+        logins.logOut(MAIN, () -> {});
+        logins.use(MAIN, "staff", () -> new Logins.Secret("staff", "ben"));
+        host.advance(100);
+
+        assertThat(events).containsExactly("ben", "saved", "jwt-1");
+    }
+
+    @Test
     void a_dial_that_waits_for_a_login_ends_when_sync_stops() {
         logins.expect(MAIN);
         logins.setDialled(List.of(MAIN.toString()));
