@@ -139,6 +139,11 @@ public final class KeptLogins {
         }
     }
 
+    /** Removes all logins from the store. Runs off the loop. */
+    void delete() {
+        delete(false);
+    }
+
     private void delete(boolean isRepeated) {
         try {
             store.delete();

@@ -69,6 +69,15 @@ public final class LoginView {
         return identifying;
     }
 
+    /** Returns whether there is a login at the server, even an expired one. */
+    boolean hasLoginAt(ServerAddress server) {
+        return logins.containsKey(server.toString());
+    }
+
+    LoginView withoutLogins() {
+        return new LoginView(Collections.emptySortedMap(), servers, null, PublishedLogin.none());
+    }
+
     public boolean hasServer() {
         return !servers.isEmpty();
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Waiting dials and renewals continue.
  * </ol>
  *
- * <p>Loop only, except for {@link #view}.
+ * <p>Loop only, unless a method says otherwise.
  */
 public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
@@ -182,13 +182,28 @@ public final class Logins {
     /**
      * Discards the login, the secret and the attempts in flight. Later writes belong to the next user.
      *
-     * @param done runs once a restart can no longer bring the login back
+     * @param done runs once a restart can no longer bring the login back. It never runs if {@link #close} came first;
+     *     see {@link #logOutAfterClose}
      */
     public void logOut(ServerAddress server, Runnable done) {
+        if (isClosed) {
+            return;
+        }
         try {
             accountAt(server, false).logOut();
         } finally { // the loop survives a failed read of the store, and the caller must not wait for ever
             kept.whenSaved(done);
+        }
+    }
+
+    /**
+     * Deletes the saved logins if there is one at this server, so that the next opening does not bring its user back.
+     * Any thread that may block, once {@link #close} has finished.
+     */
+    public void logOutAfterClose(ServerAddress server) {
+        if (view.hasLoginAt(server)) {
+            view = view.withoutLogins();
+            kept.delete();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.login;
 
+import io.ibid.peer.platform.MainThread;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.error.ErrorCode;
@@ -174,11 +175,14 @@ public final class BlockingLogins {
         }
     }
 
-    /** See {@link Logins#logOut}. Does not wait for the write lock, which the caller may hold. */
+    /** See {@link Logins#logOut}. Works after closing too. Does not wait for the write lock, which the caller may hold. */
     public void logOut(ServerAddress server) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         post(on -> on.logOut(server, () -> done.complete(true)));
         awaitUninterruptibly(done);
+        if (done.isCancelled()) {
+            MainThread.runOff(() -> Objects.requireNonNull(logins).logOutAfterClose(server));
+        }
     }
 
     // ---- dialling
