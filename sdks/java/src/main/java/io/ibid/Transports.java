@@ -21,6 +21,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +134,10 @@ final class Transports {
         try {
             serve(now.getListen().getHttp());
             source = DittoConditionSource.Tcp;
-            database.sync().start(TransportSettings.listen(now), dialled(now, server));
+            List<String> dialled = dialled(now, server, invalid -> {
+                throw invalid;
+            });
+            database.sync().start(TransportSettings.listen(now), dialled);
             conditions.set(source, DittoTransportCondition.Ok);
             TransportSettings.warnOfMissingDrivers(now, server, database.sync().radioStatuses());
         } catch (IbidException e) {
@@ -156,12 +160,7 @@ final class Transports {
         } catch (IbidException e) {
             failed(DittoConditionSource.WebSocket, e);
         }
-        List<String> dialled = new ArrayList<>();
-        try {
-            dialled = dialled(now, server);
-        } catch (IbidException e) {
-            failed(DittoConditionSource.WebSocket, e);
-        }
+        List<String> dialled = dialled(now, server, invalid -> failed(DittoConditionSource.WebSocket, invalid));
         database.sync()
                 .change(TransportSettings.listen(now), dialled, failure -> failed(DittoConditionSource.Tcp, failure));
     }
@@ -180,17 +179,24 @@ final class Transports {
     /**
      * Returns the addresses to dial. At a WebSocket URL this peer presents its shared key or certificate, or else logs
      * in with the development provider.
+     *
+     * @param onInvalidUrl receives the error of each URL that is left out
      */
-    private List<String> dialled(DittoTransportConfig now, @Nullable String server) {
+    private List<String> dialled(
+            DittoTransportConfig now, @Nullable String server, Consumer<IbidException> onInvalidUrl) {
         List<String> dialled = new ArrayList<>(now.getConnect().getTcpServers());
         if (server != null) {
             dialled.add(server);
         }
         for (String url : now.getConnect().getWebsocketUrls()) {
-            ServerAddress address = ServerAddress.parse(url);
-            if (!address.toString().equals(server)) {
-                database.sync().logins().useAsGuest(address);
-                dialled.add(address.toString());
+            try {
+                ServerAddress address = ServerAddress.parse(url);
+                if (!address.toString().equals(server)) {
+                    database.sync().logins().useAsGuest(address);
+                    dialled.add(address.toString());
+                }
+            } catch (IbidException invalid) {
+                onInvalidUrl.accept(invalid);
             }
         }
         return dialled;

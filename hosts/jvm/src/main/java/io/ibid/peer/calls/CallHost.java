@@ -1,6 +1,5 @@
 package io.ibid.peer.calls;
 
-import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -11,6 +10,7 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.runtime.Engine;

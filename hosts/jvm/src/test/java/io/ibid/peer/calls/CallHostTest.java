@@ -1,11 +1,9 @@
 package io.ibid.peer.calls;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.CompletableFuture;
-import io.ibid.core.error.IbidException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -14,6 +12,8 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticationProvider;
+import io.ibid.DittoAuthenticator;
 import io.ibid.DittoAuthenticator.LoginResult;
 import io.ibid.DittoConfig;
 import io.ibid.DittoConnectionRequestAuthorization;
@@ -96,6 +97,35 @@ final class SdkLoginTest {
             LoginResult result = logIn(rejected);
             assertThat(result.exception()).hasMessageContaining("rejected");
             assertThat(result.clientInfoJson()).isEqualTo("{\"call\":\"admin\"}");
+        }
+    }
+
+    @Test
+    void a_logout_after_the_close_keeps_the_user_from_returning() {
+        Ditto closed = app("till", ca);
+        DittoAuthenticator auth = closed.getAuth();
+        assertThat(logIn(closed).exception()).isNull();
+        closed.close();
+        auth.logout();
+
+        try (Ditto till = app("till", ca)) {
+            assertThat(till.getAuth().getStatus().isAuthenticated()).isFalse();
+        }
+        assertThat(auth.getStatus().isAuthenticated()).isFalse();
+    }
+
+    @Test
+    void an_invalid_url_in_a_new_configuration_does_not_end_the_sync_with_the_server() {
+        try (Ditto till = app("till", ca)) {
+            till.getSync().start();
+            till.updateTransportConfig(config -> config.connect().addWebsocketUrls("kitchen:4080"));
+            server.database
+                    .execute(
+                            "INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'north'}})",
+                            Value.Struct.EMPTY,
+                            ExecuteOptions.FLEXIBLE)
+                    .close();
+            Wait.until(() -> hasOrders(till, 1));
         }
     }
 

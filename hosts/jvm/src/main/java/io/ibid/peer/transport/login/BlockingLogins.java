@@ -1,10 +1,10 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.platform.MainThread;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.link.ConnectionException;
