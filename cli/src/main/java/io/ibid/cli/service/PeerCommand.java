@@ -56,7 +56,7 @@ public final class PeerCommand implements Callable<Integer> {
 
     @Option(
             names = "--fetch-attachments",
-            description = "Fetch the content of every attachment that a document refers to, as a server does.")
+            description = "Fetch the data of every attachment that a document refers to, as a server does.")
     private boolean fetchAttachments;
 
     @Option(
