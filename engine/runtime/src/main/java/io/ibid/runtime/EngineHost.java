@@ -2,6 +2,7 @@ package io.ibid.runtime;
 
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Offload;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.runtime.device.LogUploads;
@@ -64,6 +65,14 @@ public interface EngineHost extends StatementHost {
      */
     default Executor observerExecutor() {
         return loop();
+    }
+
+    /**
+     * Returns the executor of the queries that calls ask for. On a host with threads, long queries must delay neither
+     * writes nor sync.
+     */
+    default Offload readers() {
+        return env().offload();
     }
 
     /** Passes a failure that the application has not handled to the platform's handler. The engine has logged it. */

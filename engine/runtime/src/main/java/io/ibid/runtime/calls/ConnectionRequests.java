@@ -74,9 +74,10 @@ final class ConnectionRequests {
     }
 
     private void decide(Call request) {
+        boolean isAllowed = request.flag("isAllowed");
         Consumer<Boolean> decision = undecided.remove(request.integer("id"));
         if (decision != null) {
-            decision.accept(request.flag("isAllowed"));
+            decision.accept(isAllowed);
         }
         request.reply(Value.NULL);
     }

@@ -33,6 +33,7 @@ final class StoreCalls {
     private final Engine engine;
     private final Database database;
     private final Offload offload;
+    private final Offload readers;
     private final Failover failover;
     private final Runnable onParametersChanged;
     private final StatementWarnings warnings = new StatementWarnings();
@@ -47,6 +48,7 @@ final class StoreCalls {
         this.engine = engine;
         this.database = engine.database();
         this.offload = engine.env().offload();
+        this.readers = engine.host().readers();
         this.failover = failover;
         this.order = new CallOrder(engine.loop());
         this.writes = new Writes(database, offload, failover);
@@ -127,7 +129,7 @@ final class StoreCalls {
             }
         };
         Offloaded.run(
-                offload,
+                readers,
                 lastPart,
                 reply -> {
                     call.reply(reply);

@@ -25,6 +25,7 @@ import org.slf4j.Logger;
  */
 final class SyncCalls {
     private static final Logger LOG = Logs.of(SyncCalls.class);
+    private static final long SYNC_GROUP_MAX = 0xffff_ffffL;
 
     private final Timers timers;
     private final Database database;
@@ -92,8 +93,8 @@ final class SyncCalls {
     private void configure(Call call) {
         List<String> tcpServers = call.texts("tcpServers");
         List<String> urls = call.texts("urls");
-        long routingHint = call.integer("routingHint", 0);
-        long syncGroup = call.integer("syncGroup", 0);
+        long routingHint = bounded(call, "routingHint", Long.MAX_VALUE);
+        long syncGroup = bounded(call, "syncGroup", SYNC_GROUP_MAX);
         long retryIntervalMs = call.integer("retryIntervalMs", 0);
         List<String> addresses = new ArrayList<>();
         tcpServers.forEach(address -> reportingFailure(call, () -> addPeer(address, addresses)));
@@ -107,6 +108,15 @@ final class SyncCalls {
             redial();
         });
         redial();
+    }
+
+    /** Returns an optional number, which is 0 by default. */
+    private static long bounded(Call call, String name, long max) {
+        long value = call.integer(name, 0);
+        if (value < 0 || value > max) {
+            throw new IbidException(ErrorCode.VALIDATION, name + " must be from 0 to " + max + ", not " + value);
+        }
+        return value;
     }
 
     private void addPeer(String address, List<String> addresses) {

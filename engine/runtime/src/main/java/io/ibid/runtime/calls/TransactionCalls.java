@@ -3,6 +3,7 @@ package io.ibid.runtime.calls;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Write;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -60,6 +61,7 @@ final class TransactionCalls {
 
     private final Database database;
     private final Env env;
+    private final Offload readers;
     private final Executor loop;
     private final StatementRunner runner;
     private final Writes writes;
@@ -75,6 +77,7 @@ final class TransactionCalls {
     TransactionCalls(Engine engine, Writes writes, CallOrder order, StatementWarnings warnings, Failover failover) {
         this.database = engine.database();
         this.env = engine.env();
+        this.readers = engine.host().readers();
         this.loop = engine.loop();
         this.runner = engine.runner();
         this.writes = writes;
@@ -178,7 +181,7 @@ final class TransactionCalls {
             }
         };
         Offloaded.run(
-                env.offload(),
+                scope.isReadOnly() ? readers : env.offload(),
                 statement,
                 reply -> {
                     Replies.send(call, reply);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerAddress(URI uri) {
     private static final String SYNC_PATH = "/_ditto";
     private static final String SCHEMES = "the scheme must be https, wss, http or ws";
+    private static final String ONLY_HOST_PORT_PATH = "only a host, a port and a path are allowed";
     private static final int MAX_PORT = 65_535;
 
     /** The path, below a small peer's sync path, of the WebSocket in which peers authenticate each other by TLS. */
@@ -31,6 +32,9 @@ public record ServerAddress(URI uri) {
     public static ServerAddress parse(String text) {
         if (!isUrl(text)) {
             throw invalid(text, SCHEMES, null);
+        }
+        if (hasUserInfo(text)) {
+            throw invalid(withoutUserInfo(text), ONLY_HOST_PORT_PATH, null);
         }
         URI uri;
         try {
@@ -57,8 +61,8 @@ public record ServerAddress(URI uri) {
                                     : "\"" + authority + "\" is not a valid host and port",
                     null);
         }
-        if (uri.getRawQuery() != null || uri.getRawFragment() != null || uri.getRawUserInfo() != null) {
-            throw invalid(text, "only a host, a port and a path are allowed", null);
+        if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
+            throw invalid(text, ONLY_HOST_PORT_PATH, null);
         }
         String path = uri.getRawPath() == null ? "" : uri.getRawPath();
         while (path.endsWith("/")) {
@@ -70,6 +74,18 @@ public record ServerAddress(URI uri) {
 
     private static IbidException invalid(String text, String why, @Nullable Exception cause) {
         return new IbidException(ErrorCode.VALIDATION, "invalid server URL \"" + text + "\": " + why, cause);
+    }
+
+    private static boolean hasUserInfo(String url) {
+        String rest = url.substring(url.indexOf("://") + "://".length());
+        int at = rest.indexOf('@');
+        return at >= 0 && rest.lastIndexOf('/', at) < 0;
+    }
+
+    /** Replaces the user and the password of a URL, because errors reach logs. */
+    private static String withoutUserInfo(String url) {
+        int start = url.indexOf("://") + "://".length();
+        return url.substring(0, start) + "..." + url.substring(url.lastIndexOf('@'));
     }
 
     /** Returns whether the connection is encrypted and the server presents a certificate. */

@@ -7,7 +7,7 @@ package io.ibid.runtime.statement;
 public final class Thrown {
     private Thrown() {}
 
-    /** Throws the exception unchanged. The return type lets the caller write {@code throw}. */
+    /** Throws the exception unchanged. The return type lets the caller use this in a throw statement. */
     public static RuntimeException again(Throwable thrown) {
         return Thrown.<RuntimeException>undeclared(thrown);
     }

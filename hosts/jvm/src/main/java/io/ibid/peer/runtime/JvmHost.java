@@ -2,6 +2,7 @@ package io.ibid.peer.runtime;
 
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Offload;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.peer.logging.LogCollection;
@@ -113,6 +114,11 @@ final class JvmHost implements EngineHost {
     @Override
     public Executor observerExecutor() {
         return threads.observers();
+    }
+
+    @Override
+    public Offload readers() {
+        return threads.readers();
     }
 
     @Override

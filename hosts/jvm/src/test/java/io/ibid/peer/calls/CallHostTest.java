@@ -8,12 +8,16 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +97,29 @@ class CallHostTest {
             start.cancel();
             port.event("null");
             cabin.send("sync.connection", "{}").event("{'$contains': ['cannot connect to " + address + "']}");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void longQueriesOfOtherClientsDelayNoWrite() {
+        try (TestClient till = open("till", mesh)) {
+            String documents = IntStream.range(0, 1_000)
+                    .mapToObj(n -> "({`n`: " + n + "})")
+                    .collect(Collectors.joining(", "));
+            execute(till, "INSERT INTO many DOCUMENTS " + documents);
+            String slow = "SELECT COUNT(*) FROM many WHERE ANY a IN split(repeat(',', 2000 + n), ',') SATISFIES"
+                    + " ANY b IN split(repeat(',', 2000 + n), ',') SATISFIES b = 'x' END END";
+            List<TestClient.Sent> queries = IntStream.range(
+                            0, DatabaseOptions.peer(null, "shop").workers() + 1)
+                    .mapToObj(n ->
+                            till.send("reader " + n, "store.execute", Value.Struct.EMPTY.with("query", Value.of(slow))))
+                    .toList();
+
+            assertThat(((Value.Struct) execute(till, "INSERT INTO cars DOCUMENTS ({`_id`: 1})")).get("commit"))
+                    .isInstanceOf(Value.Int.class);
+            assertThat(queries).noneMatch(TestClient.Sent::hasEnded);
+            queries.forEach(TestClient.Sent::cancel);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
  * All threads of one open database. They end together.
  *
  * @param workers run the work that would block the loop
+ * @param readers run the queries that calls ask for; a Java caller runs a query on its own thread
  * @param transfers run the work that waits for the object store of a cluster
  */
 public record DatabaseThreads(
@@ -14,6 +15,7 @@ public record DatabaseThreads(
         LoopTimers timers,
         FsyncExecutor syncs,
         WorkerPool workers,
+        WorkerPool readers,
         TransferPool transfers,
         ObserverThreads observers)
         implements AutoCloseable {
@@ -34,6 +36,7 @@ public record DatabaseThreads(
                 new LoopTimers(loop),
                 syncs,
                 new WorkerPool(name + "-worker-", workers, loop, syncs),
+                new WorkerPool(name + "-reader-", workers, loop, syncs),
                 new TransferPool(name + "-transfer", TRANSFER_THREADS, TRANSFER_QUEUE_TIMEOUT, loop),
                 new ObserverThreads(name + "-observer-"));
     }
@@ -44,6 +47,7 @@ public record DatabaseThreads(
         observers.close();
         timers.close();
         transfers.close();
+        readers.close();
         workers.close();
         loop.close();
         syncs.close();
