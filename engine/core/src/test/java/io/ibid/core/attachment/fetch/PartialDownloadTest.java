@@ -35,9 +35,11 @@ class PartialDownloadTest {
         for (int chunk = 0; chunk < 5; chunk++) {
             byte[] leaf = new TreeHash().leaf(file.bytes, chunk * CHUNK, download.layout.chunkBytes(chunk));
             System.arraycopy(leaf, 0, hashes, chunk * TreeHash.BYTES, TreeHash.BYTES);
-            download.arrived(chunk);
         }
         download.leaves.put(0, hashes);
+        for (int chunk = 0; chunk < 5; chunk++) {
+            download.arrived(chunk);
+        }
         Batch batch = new Batch();
         for (var row : download.checkpoint()) {
             byte[] withCommit = new byte[1 + row.value().length];

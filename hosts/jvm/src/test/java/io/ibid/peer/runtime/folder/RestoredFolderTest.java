@@ -102,14 +102,14 @@ class RestoredFolderTest {
         assertThat(storeId(folder())).isNotEqualTo(first);
     }
 
-    /** RocksDB would create a new store, and all data would be lost silently. */
+    /** A new, empty store in its place would hide the loss of all data. */
     @Test
     void a_folder_whose_store_is_gone_is_refused() throws IOException {
         OpenDatabase database = open(folder());
         execute(database, "INSERT INTO c DOCUMENTS ({'_id': 1})");
         database.close();
         Files.move(folder().resolve("ditto_store"), temporary.resolve("elsewhere"));
-        assertThatThrownBy(() -> open(folder())).hasMessageContaining("ditto_store or its file CURRENT is missing");
+        assertThatThrownBy(() -> open(folder())).hasMessageFindingMatch("ditto_store or its (file CURRENT|manifest) is missing");
         Files.move(temporary.resolve("elsewhere"), folder().resolve("ditto_store"));
         try (OpenDatabase again = open(folder())) {
             assertThat(rows(again)).hasSize(1);
