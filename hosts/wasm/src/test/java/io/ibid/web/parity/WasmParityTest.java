@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the same classes on the JVM and in Wasm, and compares all that they observe. Transcripts that differ stay in
  * target/parity.
  */
-@Tag("slow")
+@Tag("long")
 class WasmParityTest {
     private static final boolean IS_LONG = Boolean.getBoolean("ibid.long");
     private static final int SIMULATIONS = Integer.getInteger("ibid.runs", IS_LONG ? 500 : 5);

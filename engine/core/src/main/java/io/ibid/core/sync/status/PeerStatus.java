@@ -73,7 +73,10 @@ record PeerStatus(
         private static Value.Struct countByReason(Refusals refusals) {
             Value.Struct.Builder counts = Value.Struct.builder();
             for (Refusals.Reason reason : Refusals.Reason.values()) {
-                counts.put(reason.name().toLowerCase(Locale.ROOT), Value.of(refusals.count(reason)));
+                // Released programs know an object with the four other reasons.
+                if (reason != Refusals.Reason.MEMORY || refusals.count(reason) > 0) {
+                    counts.put(reason.name().toLowerCase(Locale.ROOT), Value.of(refusals.count(reason)));
+                }
             }
             return counts.build();
         }

@@ -109,7 +109,8 @@ class RestoredFolderTest {
         execute(database, "INSERT INTO c DOCUMENTS ({'_id': 1})");
         database.close();
         Files.move(folder().resolve("ditto_store"), temporary.resolve("elsewhere"));
-        assertThatThrownBy(() -> open(folder())).hasMessageFindingMatch("ditto_store or its (file CURRENT|manifest) is missing");
+        assertThatThrownBy(() -> open(folder()))
+                .hasMessageFindingMatch("ditto_store or its (file CURRENT|manifest) is missing");
         Files.move(temporary.resolve("elsewhere"), folder().resolve("ditto_store"));
         try (OpenDatabase again = open(folder())) {
             assertThat(rows(again)).hasSize(1);
