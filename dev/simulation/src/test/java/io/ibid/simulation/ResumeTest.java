@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -392,6 +393,74 @@ class ResumeTest extends SessionFixture {
         transferBacklogTo(device);
         assertThat(lab.labels()).doesNotContain("RECON");
         assertThat(Lab.knows(device, "cars", "theirs")).isTrue();
+    }
+
+    /** The session ends before the server has read the FORGET, and the device has no token that names the eviction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_document_that_is_evicted_while_a_checkpoint_is_offered_comes_back(boolean isOfferAccepted) {
+        lab = Lab.showing(BYTES_PER_SECOND);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        writeBacklog(server);
+        lab.start(device, List.of(server), CARS);
+        for (int waitedMs = 0; !Lab.knows(device, "cars", "c0"); waitedMs += 100) {
+            assertThat(waitedMs).isLessThan(60_000);
+            lab.run(100);
+        }
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.run(2_000);
+
+        evictBeforeResumeOk("c0", isOfferAccepted);
+        lab.run(60_000);
+        assertThat(backlogAt(device)).isEqualTo(DOCUMENTS);
+    }
+
+    @Test
+    void a_parked_query_offers_no_checkpoint_after_an_eviction_that_its_backfill_began_without() {
+        meetAndPart(CARS);
+        lab.unsubscribe(device, CARS);
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(2_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        writeBacklog(server);
+        lab.subscribe(device, CARS);
+
+        evictBeforeResumeOk("theirs", true);
+        lab.run(60_000);
+        assertThat(lab.sent.stream().flatMap(frame -> frame.messages().stream()))
+                .filteredOn(Message.Resume.class::isInstance)
+                .hasSize(2)
+                .allMatch(resume -> ((Message.Resume) resume).backfills().isEmpty());
+        assertThat(Lab.knows(device, "cars", "theirs")).isTrue();
+    }
+
+    /** Runs a session in which the device evicts a car while RESUME_OK is in flight, and its FORGET is lost. */
+    private void evictBeforeResumeOk(String id, boolean doesResumeOkArrive) {
+        Lab.process(server).database().sync().intercept(new Interceptor() {
+            @Override
+            public @Nullable Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Resume) {
+                    lab.network.cut(server.address(), device.address());
+                }
+                return message instanceof Message.Forget ? null : message;
+            }
+        });
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(500);
+        lab.write(device, t -> Lab.evict(t, "cars", id));
+        lab.run(100);
+        if (doesResumeOkArrive) {
+            lab.network.heal(server.address(), device.address());
+            lab.run(2_000);
+        }
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.network.heal(server.address(), device.address());
+        lab.run(2_000);
+        Lab.process(server).database().sync().intercept(Interceptor.NONE);
+        lab.sent.clear();
+        Lab.process(device).database().sync().connect(server.address());
     }
 
     @Test

@@ -110,6 +110,12 @@ final class CheckpointOffers {
         offers.put(offers.size() + 1, new Offer(lane, lane.isLive() ? List.of() : queries.idsOf(lane.queries())));
     }
 
+    /** Keeps later sessions from offering these backfills again. The sender may still accept them in this session. */
+    void forbidResume() {
+        offers.replaceAll((position, offer) ->
+                offer.lane.isLive() ? offer : new Offer(offer.lane.withoutQueries(), offer.queryIds));
+    }
+
     boolean hasBackfill() {
         return !unanswered().stream().allMatch(InterruptedLane::isLive);
     }

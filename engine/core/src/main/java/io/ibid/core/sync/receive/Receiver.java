@@ -104,6 +104,9 @@ public final class Receiver {
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
 
+    /** The last revision of SUBS that was sent before an eviction of this session; 0 for none. */
+    private long revisionAtEviction;
+
     public Receiver(
             SyncHost host,
             ReceiverRegistry registry,
@@ -251,7 +254,9 @@ public final class Receiver {
         progressive.onTokenChanged();
         ResumeToken token = tokens.current();
         queries.update(context.wanted(), token).forEach(context.session()::send);
-        offers.select(takeInterruptedLanes(), token, !evicted.isEmpty(), backfill -> mayResume(backfill, wanted));
+        // The evictions that were published while the session prepared RESUME are only queued for FORGET.
+        boolean hasEvicted = !evicted.isEmpty() || evictions.unconfirmedCount() > 0;
+        offers.select(takeInterruptedLanes(), token, hasEvicted, backfill -> mayResume(backfill, wanted));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();
@@ -352,6 +357,10 @@ public final class Receiver {
         ReceiveLane lane = lanes.open(ok, progressive.isAllowedFor(ok));
         if (!Collections.disjoint(ok.returning(), completeQueries())) {
             // The lane carries only a part of what these queries select; the rest is live.
+            lane.forbidResume();
+        }
+        if (!ok.returning().isEmpty() && ok.revision() <= revisionAtEviction) {
+            // The lane continues from a checkpoint or a parked position that we named before the eviction.
             lane.forbidResume();
         }
         InterruptedLane accepted = offers.takeAccepted(ok);
@@ -531,6 +540,8 @@ public final class Receiver {
             List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
             if (!evicted.isEmpty()) {
                 lanes.forbidResume();
+                offers.forbidResume();
+                revisionAtEviction = queries.revision();
                 reportEvicted(evicted, commit.id());
             }
         }
