@@ -91,8 +91,8 @@ class CallScenariosTest {
             assertMatches(call.reply(), step.get("reply"), step);
         } else if (step.indexOf("error") >= 0) {
             assertMatches(call.error().get("code"), step.get("error"), step);
-            if (step.get("message") instanceof Value.Text(String part)) {
-                assertThat(text(call.error(), "message")).contains(part);
+            if (step.indexOf("message") >= 0) {
+                assertThat(text(call.error(), "message")).contains(text(step, "message"));
             }
         }
     }
