@@ -63,7 +63,7 @@
             <goals><goal>revision</goal></goals>
             <configuration>
               <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/runtime/release.properties</generateGitPropertiesFilename>
+              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/runtime/version/release.properties</generateGitPropertiesFilename>
               <includeOnlyProperties><includeOnlyProperty>^git.commit.id$</includeOnlyProperty></includeOnlyProperties>
               <commitIdGenerationMode>flat</commitIdGenerationMode>
               <failOnNoGitDirectory>false</failOnNoGitDirectory>

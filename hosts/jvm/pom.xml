@@ -56,6 +56,11 @@
         </executions>
       </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+      <!-- All of this module is internal, but Maven Central requires a jar of Javadoc. -->
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration><excludePackageNames>none</excludePackageNames></configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
