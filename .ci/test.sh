@@ -18,7 +18,7 @@ stack       /RealStackTest                    two real peers against plain maps
 sweep       /FileSweepTest                    each file of a device damaged in turn, on both stores and with a key
 disk        ^sdks/java-rocksdb/|/journal/     both stores under kills, power cuts and conversions
 peer        ^hosts/jvm/|^sdks/java/           the SDK with small heaps, on JDK 17 and in meshes of 50
-rocksdb     ^$                                the ordinary tests of the JVM host and the Java SDK again, on RocksDB
+rocksdb     ^$                                all tests of the JVM host and the Java SDK again, on RocksDB
 bench       ^dev/bench/|BenchmarksTest        the benchmarks at small sizes
 cluster     /cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
@@ -97,7 +97,7 @@ run_path() {
 run_on_rocksdb() {
   local module=$root/sdks/java-rocksdb/target jars
   jars=$(ls "$module"/ibid-peer-*.jar; tr ':' '\n' <"$module/classpath" | grep /rocksdbjni-)
-  start_tests rocksdb default-test 0 -Dibid.tags.excluded=long -Dmaven.test.additionalClasspath="${jars//$'\n'/,}" < <(test_sources hosts/jvm sdks/java)
+  start_tests rocksdb default-test 0 -Dmaven.test.additionalClasspath="${jars//$'\n'/,}" < <(test_sources hosts/jvm sdks/java)
   await_mavens
 }
 

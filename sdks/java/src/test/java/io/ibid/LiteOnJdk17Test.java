@@ -37,7 +37,7 @@ class LiteOnJdk17Test {
         Path backports = folder.resolve("backports");
         copyClasses(AcceptanceRun.class, "*", tests);
         copyClasses(Markers.class, "Markers*", tests);
-        copyClasses(Wait.class, "{Wait,Command,Programs}*", tests);
+        copyClasses(Wait.class, "{Wait,Command,FreePort,Programs}*", tests);
         copyClasses(CollectionBackports.class, "*", backports);
         copyClasses(ConcurrentBackports.class, "*", backports);
         Backport.main(new String[] {"jdk-only", tests.toString(), backports.toString()});
@@ -60,7 +60,8 @@ class LiteOnJdk17Test {
         Path tests = origin(Markers.class);
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
-                .filter(entry -> !entry.equals(tests))
+                .filter(entry ->
+                        !entry.equals(tests) && !entry.getFileName().toString().matches("(ibid-peer|rocksdbjni).*"))
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -74,7 +74,7 @@ class SuiteScriptTest {
                 .map(line -> line.strip().split(" ")[0])
                 .toList();
         for (String part : parts) {
-            if (!part.equals("rocksdb")) { // it repeats ordinary tests
+            if (!part.equals("rocksdb")) { // it repeats the tests of other parts
                 test("--long", part);
             }
         }
