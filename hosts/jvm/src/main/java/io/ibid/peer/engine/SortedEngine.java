@@ -39,7 +39,7 @@ public final class SortedEngine implements StoreEngine {
             Math.max(2, Runtime.getRuntime().availableProcessors() / 4), Threads.daemons("ibid-store"));
 
     static {
-        BACKGROUND.setKeepAliveTime(30, TimeUnit.SECONDS);
+        BACKGROUND.setKeepAliveTime(10, TimeUnit.SECONDS);
         BACKGROUND.allowCoreThreadTimeOut(true);
     }
 
