@@ -7,11 +7,13 @@ import io.ibid.DittoFactory;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,10 +57,20 @@ class LeakAcceptanceTest {
         Wait.untilAsserted(() -> assertThat(threads()).isEmpty());
     }
 
-    private static long openFiles() throws IOException {
-        try (Stream<Path> files = Files.list(SELF.resolve("fd"))) {
-            return files.count();
+    /** Returns the targets of all descriptors, without those that the JVM opens whenever it likes. */
+    private static List<String> openFiles() throws IOException {
+        List<String> targets = new ArrayList<>();
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(SELF.resolve("fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    targets.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException closedMeanwhile) {
+                    // A closed descriptor is no leak.
+                }
+            }
         }
+        targets.removeIf(target -> target.matches("/(proc|sys)/.*|/dev/u?random|.*\\.jar"));
+        return targets;
     }
 
     private static long residentKiB() throws IOException {
@@ -73,11 +85,11 @@ class LeakAcceptanceTest {
         openAndClose(first);
         awaitNoThreads();
         System.gc();
-        long files = openFiles();
+        int files = openFiles().size();
         openAndClose(then);
         awaitNoThreads();
         System.gc();
-        assertThat(openFiles()).isLessThanOrEqualTo(files);
+        assertThat(openFiles()).hasSizeLessThanOrEqualTo(files);
     }
 
     @Test
