@@ -23,6 +23,14 @@ public interface Cursor extends AutoCloseable {
     byte[] value();
 
     /**
+     * Returns the current value in an array that nobody may change, and that the caller may keep. This saves a copy if
+     * the value is cached.
+     */
+    default byte[] sharedValue() {
+        return value();
+    }
+
+    /**
      * Copies as much of the current value as fits to the beginning of an array. This saves allocations for callers that
      * examine many values and keep few.
      *

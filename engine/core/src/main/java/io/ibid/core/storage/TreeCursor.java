@@ -136,8 +136,9 @@ final class TreeCursor implements Cursor {
         return currentEntry().keys()[at];
     }
 
-    /** Returns the tree's own array of the value, which must not be changed. */
-    byte[] sharedValue() {
+    /** Returns the tree's own array of the value. */
+    @Override
+    public byte[] sharedValue() {
         return currentEntry().values()[at];
     }
 

@@ -81,7 +81,12 @@ final class CachedCursor implements Cursor {
 
     @Override
     public byte[] value() {
-        return current().value(at).clone();
+        return sharedValue().clone();
+    }
+
+    @Override
+    public byte[] sharedValue() {
+        return current().value(at);
     }
 
     @Override

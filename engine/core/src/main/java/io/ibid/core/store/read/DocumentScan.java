@@ -81,7 +81,7 @@ public final class DocumentScan implements Rows {
         if (closed || cursor == null || !cursor.next()) {
             return null;
         }
-        return snapshot.image().record(cursor.key(), collection, idAt, cursor.value());
+        return snapshot.image().record(cursor.key(), collection, idAt, cursor.sharedValue());
     }
 
     @Override

@@ -76,6 +76,24 @@ final class CachedStorageTest {
     }
 
     @Test
+    void a_shared_value_is_not_copied_and_no_later_write_changes_it() {
+        Storage storage = new CachedStorage(new MemoryStorage(), allowing(1_000_000), TABLE);
+        write(storage, 1);
+        byte[] shared;
+        try (Snapshot snapshot = storage.snapshot();
+                Cursor cursor = snapshot.scan(key(0), key(1), false)) {
+            assertThat(cursor.next()).isTrue();
+            shared = cursor.sharedValue();
+            assertThat(cursor.sharedValue()).isSameAs(shared);
+            assertThat(cursor.value()).isEqualTo(shared).isNotSameAs(shared);
+        }
+        Batch batch = new Batch();
+        batch.put(key(0), "twenty further bytes".getBytes(StandardCharsets.UTF_8));
+        storage.write(batch);
+        assertThat(shared).isEqualTo(new byte[20]);
+    }
+
+    @Test
     void lookups_read_pages_too() {
         AtomicInteger reads = new AtomicInteger();
         Storage storage = new CachedStorage(new CountingStorage(reads), allowing(1_000_000), TABLE);
